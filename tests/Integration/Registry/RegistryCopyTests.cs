@@ -82,13 +82,13 @@ public sealed class RegistryCopyTests
         const string OtherGuid = "00000000-0000-0000-0000-000000000001";
         JsonMap remote = new() { ["id"] = 7, ["schemaType"] = "JSON", ["schema"] = Text };
         JsonMap spelled = new() { ["id"] = 8, ["schema"] = "\"int\"" };
-        using HttpMock source = new((request, _) => request.Url!.AbsolutePath.Split('/') switch
+        using HttpMock source = new((request, _) => request.Path.Value!.Split('/') switch
         {
             [_, "subjects"] => (200, """["remote","spelled"]"""),
             [_, "subjects", _, "versions"] => (200, "[1]"),
             [_, "subjects", "remote", ..] => (200, JsonText.Print(remote)),
             [_, "subjects", ..] => (200, JsonText.Print(spelled.Set(
-                "guid", request.Headers["Confluent-Accept-Unknown-Properties"] is null ? null : OtherGuid))),
+                "guid", request.Headers.ContainsKey("Confluent-Accept-Unknown-Properties") ? OtherGuid : null))),
             [_, "config"] => (200, """{"compatibilityLevel":"FULL"}"""),
             [_, "config", "remote" or "spelled"] => (404, """{"error_code":40408,"message":"No config"}"""),
             _ => (403, ""),

@@ -22,7 +22,7 @@ public sealed class AwsLoginTests : IDisposable
 
     public AwsLoginTests() => _mock = new((request, body) =>
     {
-        _requests.Enqueue($"{request.RawUrl} {request.Headers["Authorization"]} {body}");
+        _requests.Enqueue($"{request.Path}{request.QueryString} {request.Headers.Authorization} {body}");
         return _respond(HttpUtility.ParseQueryString(body)["Action"]);
     });
 

@@ -49,7 +49,7 @@ public sealed class CloudRulesTests
     [Fact]
     public async Task Read_Denied_IsAMissingObjectOnlyIfTheListLacksIt()
     {
-        using HttpMock mock = new((request, _) => request.QueryString["prefix"] is "a" or "ab"
+        using HttpMock mock = new((request, _) => request.Query["prefix"].ToString() is "a" or "ab"
             ? (200, "<ListBucketResult><Contents><Key>ab</Key></Contents></ListBucketResult>")
             : (403, HttpMock.Error("AccessDenied")));
         using IObjectStore store = CloudDrivers.Open(AddressOf(mock, S3));
@@ -67,7 +67,7 @@ public sealed class CloudRulesTests
         string[] names = ["Content-MD5", "x-amz-storage-class", Encryption, $"{Encryption}-aws-kms-key-id"];
         using HttpMock mock = new((request, _) =>
         {
-            _seen.Enqueue(string.Join(' ', names.Select(request.Headers.Get).OfType<string>()));
+            _seen.Enqueue(string.Join(' ', names.SelectMany(name => request.Headers[name])));
             return (200, "<Result><UploadId>1</UploadId></Result>");
         });
         mock.Headers["ETag"] = "\"0-1\"";
@@ -87,7 +87,7 @@ public sealed class CloudRulesTests
         string url, int status, string code, ObjectStoreError cause)
     {
         using HttpMock mock = new((request, _) =>
-            request.HttpMethod == "GET" ? (200, "abc") : (status, HttpMock.Error(code)));
+            request.Method == "GET" ? (200, "abc") : (status, HttpMock.Error(code)));
         mock.Headers["Content-Type"] = "application/xml";
         using IObjectStore store = CloudDrivers.Open(AddressOf(mock, url));
 
@@ -104,10 +104,10 @@ public sealed class CloudRulesTests
         string list = Entry("plain", "STANDARD") + Entry("cold", Tiering) + Entry("gone", Tiering);
         using HttpMock mock = new((request, _) =>
         {
-            _seen.Enqueue($"{request.HttpMethod} {request.Url!.AbsolutePath.TrimEnd('/')}");
-            return request.HttpMethod == "GET"
+            _seen.Enqueue($"{request.Method} {request.Path.Value!.TrimEnd('/')}");
+            return request.Method == "GET"
                 ? (200, $"<ListBucketResult>{list}</ListBucketResult>")
-                : (request.Url.AbsolutePath == "/history/gone" ? 404 : 200, "");
+                : (request.Path.Value == "/history/gone" ? 404 : 200, "");
         });
         mock.Headers["x-amz-archive-status"] = "ARCHIVE_ACCESS";
         using IObjectStore store = CloudDrivers.Open(AddressOf(mock, S3));
@@ -138,7 +138,7 @@ public sealed class CloudRulesTests
     {
         using HttpMock mock = new((request, _) =>
         {
-            string keyId = request.Headers["Authorization"]!.Split('=', '/')[1];
+            string keyId = request.Headers.Authorization.ToString().Split('=', '/')[1];
             _seen.Enqueue(keyId + request.Headers["x-amz-security-token"]);
             return (204, "");
         });
@@ -167,12 +167,12 @@ public sealed class CloudRulesTests
         string blobs = Blob("empty", Folder) + Blob("full", Folder) + Blob("full/a", "");
         using HttpMock mock = new((request, _) =>
         {
-            if (request.HttpMethod == "GET")
+            if (request.Method == "GET")
             {
                 return (200, $"<EnumerationResults><Blobs>{blobs}</Blobs><NextMarker/></EnumerationResults>");
             }
 
-            _seen.Enqueue($"{request.HttpMethod} {request.RawUrl}");
+            _seen.Enqueue($"{request.Method} {request.Path}{request.QueryString}");
             return (202, "");
         });
         using IObjectStore store = CloudDrivers.Open(AddressOf(mock, Azure) with { Endpoint = $"{mock.Url}/shop" });

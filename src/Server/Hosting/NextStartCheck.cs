@@ -7,8 +7,8 @@ using KRaftSharp.Log.Conditions;
 using KRaftSharp.Protocol.Scheduling;
 using KRaftSharp.Protocol.Security;
 using KRaftSharp.Quorum.Configs;
-using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Quorum.Raft;
+using Rejection = (string Listener, string Reason);
 
 namespace KRaftSharp.Server.Hosting;
 
@@ -44,7 +44,7 @@ internal sealed class NextStartCheck(
     {
         // Remember the mistakes between nodes that the running config has, and do not report them while they last. The
         // node has just joined with them, so its peers or the ACLs evidently make up for them.
-        _toleratedAtJoin = [.. BetweenNodes(node.Config, running, node.Image)];
+        _toleratedAtJoin = [.. BetweenNodes(node.Config, running, running.RejectedLogins(node.Image))];
         _timer = services.Time.CreateTimer(_ => Queue(isAskedFor: false), null, Interval, Interval);
     }
 
@@ -88,12 +88,15 @@ internal sealed class NextStartCheck(
 
         // The peers can have renewed their stores, which this node cannot see. So an operator gets a whole check.
         SecurityInputs? before = _passed = isAskedFor ? null : _passed;
-        string? mistake = await FindMistakeAsync(path => gone ??= path);
+
+        // Trying a SCRAM password is expensive, so a check tries those of the running node at most once.
+        Lazy<Rejection[]> rejected = new(() => [.. running.RejectedLogins(node.Image)]);
+        string? mistake = await FindMistakeAsync(rejected, path => gone ??= path);
         string? cause = mistake is null ? null : $"The next start would fail: {mistake}";
         _passed = mistake is null ? _passed : null;
         if (_passed is null || !ReferenceEquals(_passed, before))
         {
-            ReportRunningPassword();
+            ReportRunningPassword(rejected.Value);
         }
 
         Volatile.Write(ref _runningSinceMs, long.MaxValue);
@@ -109,24 +112,19 @@ internal sealed class NextStartCheck(
     }
 
     // A node keeps the password of its start, even after its files have been corrected.
-    private void ReportRunningPassword()
+    private void ReportRunningPassword(Rejection[] rejected)
     {
-        string[] rejected =
-        [
-            .. from one in running.RejectedLogins(node.Image)
-               where !_toleratedAtJoin.Contains(one.Reason)
-               select one.Listener,
-        ];
+        string[] failing = [.. from one in rejected where !_toleratedAtJoin.Contains(one.Reason) select one.Listener];
         foreach (string listener in new[] { node.Config.ControllerListenerNames[0], node.Config.InterBrokerListener })
         {
-            node.Conditions.Report(FailureCodes.NodePassword, listener, rejected.Contains(listener)
+            node.Conditions.Report(FailureCodes.NodePassword, listener, failing.Contains(listener)
                 ? new($"New connections to listener {listener} fail, because the node's user has been changed or "
                     + "deleted since its start")
                 : null);
         }
     }
 
-    private async Task<string?> FindMistakeAsync(Action<string> onDeleted)
+    private async Task<string?> FindMistakeAsync(Lazy<Rejection[]> rejected, Action<string> onDeleted)
     {
         try
         {
@@ -134,7 +132,9 @@ internal sealed class NextStartCheck(
             SecurityInputs now = new(next, RememberedMetadata.Resolve(node.Image, next), node.Quorum.Voters);
             return InDirectories(next).Concat(StartBlocks.InMetadata(next, now.Image)).FirstOrDefault()
                 ?? FindChangedVoters(next)
-                ?? (_passed?.AreStill(now, services.Time.GetUtcNow()) == true ? null : await InSecurityAsync(now));
+                ?? (_passed?.AreStill(now, services.Time.GetUtcNow()) == true
+                    ? null
+                    : await InSecurityAsync(now, rejected.Value));
         }
         catch (Exception error) when (error is not OutOfMemoryException)
         {
@@ -142,11 +142,11 @@ internal sealed class NextStartCheck(
         }
     }
 
-    private async Task<string?> InSecurityAsync(SecurityInputs now)
+    private async Task<string?> InSecurityAsync(SecurityInputs now, Rejection[] rejectedRunning)
     {
         // A tolerated mistake that has ended counts if it returns. For example, a dedicated controller can join before
         // it has loaded its users, so its password only seems wrong at first.
-        _toleratedAtJoin = [.. _toleratedAtJoin.Where(BetweenNodes(node.Config, running, node.Image).Contains)];
+        _toleratedAtJoin = [.. _toleratedAtJoin.Where(BetweenNodes(node.Config, running, rejectedRunning).Contains)];
         using NodeSecurity security = KeyStores.NoteFiles(now.Files, () =>
         {
             NodeSecurity built = CheckedConfig.Try(now.Config, now.Image, isBesideNode: true, static _ => { }).Security;
@@ -155,16 +155,16 @@ internal sealed class NextStartCheck(
         });
         now.Expiry = security.Renewal.Ends().Where(one => one.End > services.Time.GetUtcNow())
             .Min(one => (DateTimeOffset?)one.End);
-        string? mistake = BetweenNodes(now.Config, security, now.Image).Except(_toleratedAtJoin).FirstOrDefault()
-            ?? FindDeniedVotes(now.Config, security);
+        string? mistake = BetweenNodes(now.Config, security, security.RejectedLogins(now.Image))
+            .Except(_toleratedAtJoin).FirstOrDefault() ?? FindDeniedVotes(now.Config, security);
         (mistake, bool isCertain) = mistake is null ? await trial.RunAsync(now.Config, security) : (mistake, true);
         _passed = isCertain ? now : null;
         return mistake;
     }
 
-    private static IEnumerable<string> BetweenNodes(NodeConfig config, NodeSecurity security, MetadataImage image) =>
-        security.RejectedLogins(image).Select(static one => one.Reason)
-            .Concat(ServerCheck.ToleratedMistakes(config, security));
+    private static IEnumerable<string> BetweenNodes(
+        NodeConfig config, NodeSecurity security, IEnumerable<Rejection> rejected) =>
+        rejected.Select(static one => one.Reason).Concat(ServerCheck.ToleratedMistakes(config, security));
 
     private string? FindChangedVoters(NodeConfig next) => next.IsController && node.Quorum.KRaftVersion == 0
         ? StaticVoterChange.Refusal(

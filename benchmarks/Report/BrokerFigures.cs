@@ -12,7 +12,7 @@ internal sealed class BrokerFigures(Side[] sides, Turns turns)
 
     private readonly Dictionary<(Side, string), double> _megabytesPerSecond = [];
 
-    public Figures Throughput { get; private init; } = new(
+    public Figures Throughput { get; } = new(
         "throughput", "load", "KRaftSharp, MB/s", "Kafka, MB/s", "KRaftSharp, CPU-s/GB", "Kafka, CPU-s/GB");
 
     public Figures Latency { get; } = new("latency", "cluster", "records a second", "p50, ms", "p99, ms");
@@ -21,21 +21,26 @@ internal sealed class BrokerFigures(Side[] sides, Turns turns)
 
     public static string Row(int nodes, string load) => $"{(nodes == 1 ? "One node" : "Three nodes")}, {load}";
 
-    /// <summary>Measures the writes to three nodes of our two builds.</summary>
+    /// <summary>Measures the writes to three nodes of our two builds, and returns the ratios of their turns.</summary>
     public static async Task<Figures> CompareBuildsAsync(Side runtime, Side native, Turns turns)
     {
-        BrokerFigures builds = new([runtime, native], turns)
-        {
-            Throughput = new(
-                "native", "load", ".NET runtime, MB/s", "native, MB/s", ".NET runtime, CPU-s/GB", "native, CPU-s/GB"),
-        };
+        BrokerFigures builds = new([runtime, native], turns);
+        Figures ratios = new("native", "load", "rate, native / .NET runtime", "CPU time, native / .NET runtime");
         await Task.WhenAll(runtime.UpAsync(3), native.UpAsync(3));
-        await builds.MeasureThroughputAsync(
-            Row(3, "write 64 KB batches"), side => builds.ProduceForAWhileAsync(side, 65536), 120);
-        await builds.MeasureThroughputAsync(
-            Row(3, "write single records"), side => builds.ProduceForAWhileAsync(side, 1), 90);
+        await CompareAsync(Row(3, "write 64 KB batches"), batchBytes: 65536, maxWarmupSeconds: 120);
+        await CompareAsync(Row(3, "write single records"), batchBytes: 1, maxWarmupSeconds: 90);
         await Task.WhenAll(runtime.DownAsync(), native.DownAsync());
-        return builds.Throughput;
+        return ratios;
+
+        async Task CompareAsync(string row, int batchBytes, int maxWarmupSeconds)
+        {
+            List<JsonObject>[] runs = await builds.WarmAndMeasureAsync(
+                row, side => builds.ProduceForAWhileAsync(side, batchBytes), maxWarmupSeconds);
+            ratios.Add(row, [RatioOf(runs, "mb_s"), RatioOf(runs, "cpu_s_per_gb")]);
+        }
+
+        static Figure RatioOf(List<JsonObject>[] runs, string name) =>
+            Figure.Of(runs[0].Zip(runs[1], (first, second) => Turns.Number(second, name) / Turns.Number(first, name)));
     }
 
     /// <summary>Measures new clusters of the given size, and stops them.</summary>
@@ -87,10 +92,14 @@ internal sealed class BrokerFigures(Side[] sides, Turns turns)
         return run;
     }
 
-    private async Task MeasureThroughputAsync(string row, Func<Side, Task<JsonObject>> run, int maxWarmupSeconds)
+    private async Task MeasureThroughputAsync(string row, Func<Side, Task<JsonObject>> run, int maxWarmupSeconds) =>
+        AddThroughput(row, await WarmAndMeasureAsync(row, run, maxWarmupSeconds));
+
+    private async Task<List<JsonObject>[]> WarmAndMeasureAsync(
+        string row, Func<Side, Task<JsonObject>> run, int maxWarmupSeconds)
     {
         await turns.WarmAsync(row, sides, run, TimeSpan.FromSeconds(maxWarmupSeconds));
-        AddThroughput(row, await turns.MeasureAsync(row, sides, run));
+        return await turns.MeasureAsync(row, sides, run);
     }
 
     private void AddThroughput(string row, List<JsonObject>[] runs)

@@ -9,7 +9,7 @@ namespace KRaftSharp.Benchmarks.Backup;
 internal sealed class BackupBench(TieredOptions options, TieredCluster node, string folder)
 {
     private const int RecordBytes = 1000;
-    private const double MaxMegabytes = 250;
+    private const double MaxMegabytes = 200;
 
     private readonly int _megabytes = options.Number("--mb", 1000);
     private double _peakMegabytes;

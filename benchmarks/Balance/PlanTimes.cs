@@ -11,9 +11,7 @@ internal static class PlanTimes
     private const int PartitionsPerTopic = 100;
     private const int Scale = 10;
     private const double MaxSeconds = 5;
-
-    // A plan that grows in proportion takes up to 16 times as long, because the larger one outgrows the caches.
-    private const double MaxGrowth = 20;
+    private const double MaxGrowth = 15;
 
     private static readonly Case[] Cases =
     [

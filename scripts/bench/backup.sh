@@ -6,7 +6,7 @@
 #   --large-mb N     the size of a second topic, for the CLI's memory (default 10000; 0 for none)
 #   --port N         the first of the node's ports (default: free ones)
 # Fails if a backup to a directory is slower than kcat -C into a file, a restore is slower than kcat -P, the CLI needs
-# 250 MB, or the node sends records for a restore point without new ones.
+# 200 MB, or the node sends records for a restore point without new ones.
 # The temporary directory needs twice the larger size.
 set -euo pipefail
 # shellcheck source=scripts/lib/common.sh

@@ -8,7 +8,7 @@
 #   --seconds N      the length of each turn of latency (default 3)
 #   --rounds N       the number of plans and of turns (default 3)
 #   --port N         the first of the nodes' ports (default: free ones)
-# Fails if a plan takes 5 s, or 20 times as long as the smaller one, or if the p99 more than doubles.
+# Fails if a plan takes 5 s, or 15 times as long as the smaller one, or if the p99 more than doubles.
 set -euo pipefail
 # shellcheck source=scripts/lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../lib/common.sh"

@@ -40,13 +40,9 @@ internal static class KeyCommand
             using RemoteSchemas schemas = new(context, registry, cancellation);
             RemoteForms forms = new(context, admin, topic, schemas, cancellation);
             NewestRecords newest = await forms.Newest;
-            if (forms.HasMissedRecords && newest.FormsOf(isKey: true).Count == 0 && !context.IsGiven(format))
-            {
-                context.Warn($"warning: the newest keys of topic '{topic.Name}' could not be read, so their form is "
-                    + "unknown. If they are not text, give their form with --key-format.");
-            }
-
-            TopicForm form = await forms.DecideAsync(isKey: true, newest);
+            TopicForm form = context.IsGiven(format)
+                ? await forms.DecideAsync(isKey: true, newest, subject: null)
+                : await FindFormAsync(context, forms, newest, topic.Name);
             bytes = context.Value(format) switch
             {
                 "schema" => Encode(context, await SchemaEncoders.RequireKeySchemaAsync(schemas, topic.Name), bytes),
@@ -65,6 +61,30 @@ internal static class KeyCommand
             report.Add("crc32", Cell.Known(byCrc ?? -1), "librdkafka, Confluent.Kafka");
             context.Screen.Show(report);
         });
+    }
+
+    /// <summary>Finds the form for a user who has chosen none, and warns of each fact that stays unknown.</summary>
+    private static async Task<TopicForm> FindFormAsync(
+        ToolContext context, RemoteForms forms, NewestRecords newest, string topic)
+    {
+        IReadOnlyList<PartForm> keys = newest.FormsOf(isKey: true);
+        if (keys.Count == 0 && await forms.HasMissedRecordsAsync())
+        {
+            context.Warn($"warning: the newest keys of topic '{topic}' could not be read, so their form is unknown. "
+                + "If they are not text, give their form with --key-format.");
+        }
+
+        // The registry can hang, so the command asks it only if the subject can change the hashed bytes.
+        bool canHaveId =
+            keys.Contains(PartForm.IdInFront) || TopicForm.IsEnforced(await forms.ValidationAsync(), isKey: true);
+        TopicSubject? subject = canHaveId ? await forms.SubjectAsync(isKey: true) : null;
+        if (subject is { IsKnown: false })
+        {
+            context.Warn("warning: the text is hashed, because the schema registry gave no answer about the keys of "
+                + $"topic '{topic}'. If they have a schema, use --key-format schema.");
+        }
+
+        return await forms.DecideAsync(isKey: true, newest, subject);
     }
 
     private static byte[] Encode(ToolContext context, LoadedSchema schema, byte[] text)

@@ -82,7 +82,7 @@ internal sealed class ProducedForms(
     private async Task WarnAsync(Task earlier, RemoteForms forms, bool isKey, PartForm? written)
     {
         await earlier;
-        TopicForm form = await forms.DecideAsync(isKey, await forms.Newest);
+        TopicForm form = await forms.DecideAsync(isKey, await forms.Newest, await forms.SubjectAsync(isKey));
         string option =
             isKey ? "--key-format schema with --key or --key-separator" : "--format avro, json-schema or protobuf";
         if (form.Warning(written, $"use {option}") is { } text)
@@ -111,7 +111,8 @@ internal sealed class ProducedForms(
         }
 
         await _checks;
-        if (await forms.DecideAsync(isKey, new()) is not { DemandsId: true, Subject: { } subject } form
+        TopicForm form = await forms.DecideAsync(isKey, new(), await forms.SubjectAsync(isKey));
+        if (form is not { DemandsId: true, Subject: { } subject }
             || await schemas.LatestAsync(subject) is not { } latest)
         {
             return null;

@@ -11,7 +11,7 @@ namespace KRaftSharp.Cli.Records;
 /// read, or that takes too long, counts as unknown.</summary>
 /// <remarks>It first asks for the user's permissions, so that a producer without READ causes no denial in the audit
 /// log.</remarks>
-/// <param name="admin">The client that has just described the topic, and so knows a broker that responds.</param>
+/// <param name="admin">The client that has just described the topic.</param>
 internal sealed class RemoteForms(
     ToolContext context, KafkaAdmin admin, TopicView topic, RemoteSchemas schemas, CancellationToken cancellation)
 {
@@ -26,35 +26,38 @@ internal sealed class RemoteForms(
 
     public Task<NewestRecords> Newest => field ??= ReadNewestAsync();
 
-    /// <summary>True if <see cref="Newest"/> has ended without the records of a partition that the user may read.
-    /// </summary>
-    public bool HasMissedRecords => _newest.IsIncomplete;
+    /// <summary>Null if the permissions are unknown.</summary>
+    private Task<IReadOnlySet<AclOperation>?> Allowed => field ??= ReadAllowedAsync();
 
-    private Task<IReadOnlySet<AclOperation>?> Allowed =>
-        field ??= TryAskAsync(admin.Acls.AllowedOnTopicsAsync([topic.Name], cancellation));
+    /// <summary>True if <see cref="Newest"/> has ended without the records of a partition, for another cause than a
+    /// missing permission.</summary>
+    public async Task<bool> HasMissedRecordsAsync() => _newest.IsIncomplete || await Allowed is null;
 
     public async Task<SchemaValidation?> ValidationAsync() => TopicLimits.ValidationOf(await Configs);
 
     /// <summary>One call must end before the next begins, so that all use one connection to the registry.</summary>
-    public async Task<TopicForm> DecideAsync(bool isKey, NewestRecords newest)
+    public Task<TopicSubject> SubjectAsync(bool isKey)
     {
-        // No subject changes the form of keys that are known to be text, so nobody must wait for the registry.
-        SchemaValidation? validation = await ValidationAsync();
-        TopicForm open = new(topic.Name, isKey, Subject: null);
-        if (isKey && open.Decide(validation, isJsonSchema: false, newest) is { Form: PartForm.Text } text)
-        {
-            return text;
-        }
-
         if (!_subjects.TryGetValue(isKey, out Task<TopicSubject>? lookup))
         {
             lookup = schemas.SubjectAsync(topic.Name, isKey);
             _subjects[isKey] = lookup;
         }
 
-        TopicSubject subject = await lookup;
-        return (open with { Subject = subject.Exists ? subject.Name : null })
-            .Decide(validation, subject.Type == SchemaType.Json, newest);
+        return lookup;
+    }
+
+    /// <param name="subject">Null if the caller has not asked the registry.</param>
+    public async Task<TopicForm> DecideAsync(bool isKey, NewestRecords newest, TopicSubject? subject) =>
+        new TopicForm(topic.Name, isKey, subject is { Exists: true } found ? found.Name : null)
+            .Decide(await ValidationAsync(), subject?.Type == SchemaType.Json, newest);
+
+    private Task<IReadOnlySet<AclOperation>?> ReadAllowedAsync()
+    {
+        // This is the first request. Once the client knows all brokers, it would ask a random one for settings and
+        // metadata, and that one can hang.
+        admin.Calls.Cluster.Favourite ??= context.Cluster.LastReached;
+        return TryAskAsync(admin.Acls.AllowedOnTopicsAsync([topic.Name], cancellation));
     }
 
     private async Task<Dictionary<string, string?>> ReadConfigsAsync()
@@ -69,12 +72,8 @@ internal sealed class RemoteForms(
         return entries?.ToDictionary(entry => entry.Name, entry => entry.Value) ?? [];
     }
 
-    private async Task<LogRange[]> ListRangesAsync()
-    {
-        // Once the client knows all leaders, it would ask a random one for the settings, and that one can hang.
-        await Configs;
-        return (await Allowed)?.Contains(AclOperation.Read) == true ? await _newest.ListRangesAsync() : [];
-    }
+    private async Task<LogRange[]> ListRangesAsync() =>
+        (await Allowed)?.Contains(AclOperation.Read) == true ? await _newest.ListRangesAsync() : [];
 
     private async Task<NewestRecords> ReadNewestAsync() => await _newest.ReadAsync(await Ranges);
 

@@ -35,11 +35,6 @@ internal sealed class RemoteNewest(
         deadline.CancelAfter(StepTime);
         var byLeader = topic.Partitions.Where(one => one.LeaderId >= 0)
             .GroupBy(one => one.LeaderId, one => new TopicPartition(topic.Name, one.Index));
-
-        // All calls share one request for metadata. A second one would go to a random broker, which can hang.
-        ClusterClient cluster = admin.Calls.Cluster;
-        cluster.TrackTopic(topic.Name);
-        Task metadata = cluster.RefreshQuietlyAsync();
         LogRange[] found = [.. (await Task.WhenAll(byLeader.Select(AskAsync))).SelectMany(ranges => ranges)];
         IsIncomplete = found.Length < topic.Partitions.Count;
         return found;
@@ -48,7 +43,6 @@ internal sealed class RemoteNewest(
         {
             try
             {
-                await metadata.WaitAsync(deadline.Token);
                 var ends = await admin.Logs.ListOffsetsAsync(led, OffsetSpec.Latest, cancellation: deadline.Token);
                 var starts = await admin.Logs.ListOffsetsAsync(led, OffsetSpec.Earliest, cancellation: deadline.Token);
                 deadline.CancelAfter(SlowLeaderWait);

@@ -20,6 +20,7 @@ internal sealed class ClusterWatch(Action<string, BrokerAddress> onFound, Action
     private readonly Dictionary<BrokerAddress, string> _strangers = [];
     private readonly HashSet<BrokerAddress> _reached = [];
     private readonly TaskCompletionSource<string> _replaced = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private BrokerAddress? _lastReached;
     private string? _id;
     private int _longCalls;
     private int _quotaWaits;
@@ -31,6 +32,18 @@ internal sealed class ClusterWatch(Action<string, BrokerAddress> onFound, Action
     public AddressFindings Addresses { get; } = new(TimeProvider.System);
 
     public MissingRights Rights { get; } = new();
+
+    /// <summary>The broker that has last responded on a new connection.</summary>
+    public BrokerAddress? LastReached
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _lastReached;
+            }
+        }
+    }
 
     /// <summary>True if a quota has delayed the command noticeably.</summary>
     public bool IsThrottled => Volatile.Read(ref _throttles) > 0;
@@ -63,6 +76,7 @@ internal sealed class ClusterWatch(Action<string, BrokerAddress> onFound, Action
 
             _strangers.Remove(address);
             _reached.Add(address);
+            _lastReached = address;
         }
 
         Addresses.OnConnected(address, cluster);

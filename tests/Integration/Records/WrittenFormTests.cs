@@ -131,7 +131,7 @@ public sealed class WrittenFormTests(RecordsNode node)
     }
 
     [Fact]
-    public async Task ForKey_EmptyTopicWithAKeySubject_HashesTheTextAsProduceDoesAndWarns()
+    public async Task ForKey_EmptyTopicWithAKeySubject_HashesTheTextAsProduceDoes()
     {
         await node.RegisterAsync("unused-key", SchemaType.Avro, Avro);
         await node.DoAsync("topics create unused -p 50");
@@ -140,8 +140,7 @@ public sealed class WrittenFormTests(RecordsNode node)
         await node.DoAsync($"produce unused --key {One}", "v");
 
         Assert.Equal($"{Murmur2.PartitionOf((await node.StoredAsync("unused"))[0].Key, 50)}", asked.Rows[^2][1]);
-        Assert.Contains("has the subject 'unused-key'", asked.Error);
-        Assert.DoesNotContain("is encoded", asked.Error);
+        Assert.Equal("", asked.Error);
     }
 
     [Fact]

@@ -2,6 +2,8 @@ using System.Net;
 using System.Net.Sockets;
 using KRaftSharp.Cli;
 using KRaftSharp.Client.Admin;
+using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Testing;
 
 namespace KRaftSharp.Tests.Integration.Tool;
@@ -47,31 +49,65 @@ public sealed class SilentLeaderTests
         Assert.Contains("could not be read", unknown.Error);
         Assert.All([whole, asked, chosen], run => Assert.DoesNotContain("could not be read", run.Error));
 
-        async Task<ToolRun> RunAsync(string command, string input = "")
+        Task<ToolRun> RunAsync(string command, string input = "") => DoAsync(live.Address, command, input);
+    }
+
+    [Theory]
+    [InlineData("", "")]
+    [InlineData("616c696365", "")]
+    [InlineData("000000000000002a", "")]
+    [InlineData("0000000002faf080", " --key-format long")]
+    public async Task ForKey_SubjectCannotChangeTheBytes_DoesNotAskTheRegistry(string storedKey, string options)
+    {
+        await using KafkaTestCluster cluster = await KafkaTestCluster.StartAsync();
+        await cluster.CreateTopicAsync("orders");
+        if (storedKey != "")
         {
-            string[] arguments = $"{command} --timeout-ms {Hour}".Split(' ');
-            ToolRun run = await ToolCluster.RunAsync(arguments, live.Address, input, terminalWidth: null)
-                .WaitAsync(Limit);
-            Assert.True(run.Code == 0, run.Error);
-            return run;
+            await DoAsync(cluster, $"produce orders --format hex --key {storedKey}", "01");
         }
+
+        using TcpListener silent = new(IPAddress.Loopback, 0);
+        silent.Start();
+
+        ToolRun run = await DoAsync(
+            cluster, $"partitions for-key orders 7 --registry http://{silent.LocalEndpoint}{options}");
+
+        Assert.DoesNotContain("registry", run.Error);
+        Assert.False(silent.Pending());
     }
 
     [Fact]
-    public async Task ForKey_KeysAreTextAndTheRegistryHangs_DoesNotAskIt()
+    public async Task ForKey_KeysHaveAnIdAndTheRegistryFails_NamesTheRegistry()
+    {
+        await using KafkaTestCluster cluster = await KafkaTestCluster.StartAsync();
+        await cluster.CreateTopicAsync("orders");
+        await DoAsync(cluster, "produce orders --format hex --key 000000000102", "01");
+
+        ToolRun run = await DoAsync(cluster, "partitions for-key orders 7 --registry no-url");
+
+        Assert.Contains("the schema registry gave no answer", run.Error);
+    }
+
+    [Fact]
+    public async Task ForKey_PermissionsStayUnknown_WarnsThatItHasReadNoKeys()
     {
         await using KafkaTestCluster cluster = await KafkaTestCluster.StartAsync();
         await cluster.CreateTopicAsync("orders");
         await cluster.ProduceAsync("orders", "alice", "tea");
-        using TcpListener silent = new(IPAddress.Loopback, 0);
-        silent.Start();
-        string command = $"partitions for-key orders bob --registry http://{silent.LocalEndpoint} --timeout-ms {Hour}";
+        cluster.Requests.Sweep = async (request, next) =>
+        {
+            IApiMessage? response = await next();
+            if (request.Message is MetadataRequest { IncludeTopicAuthorizedOperations: true })
+            {
+                ((MetadataResponse)response!).Topics[0].ErrorCode = ErrorCode.UnknownServerError;
+            }
 
-        ToolRun run = await ToolCluster.RunAsync(command.Split(' '), cluster.BootstrapServers, "", terminalWidth: null)
-            .WaitAsync(Limit);
+            return response;
+        };
 
-        Assert.Equal((0, ""), (run.Code, run.Error));
-        Assert.False(silent.Pending());
+        ToolRun run = await DoAsync(cluster, "partitions for-key orders bob");
+
+        Assert.Contains("could not be read", run.Error);
     }
 
     [Fact]
@@ -93,5 +129,16 @@ public sealed class SilentLeaderTests
             await using KafkaAdmin admin = KafkaAdmin.Create(options);
             await admin.Topics.ListAsync();
         }
+    }
+
+    private static Task<ToolRun> DoAsync(KafkaTestCluster cluster, string command, string input = "") =>
+        DoAsync(cluster.BootstrapServers, command, input);
+
+    private static async Task<ToolRun> DoAsync(string servers, string command, string input)
+    {
+        string[] arguments = $"{command} --timeout-ms {Hour}".Split(' ');
+        ToolRun run = await ToolCluster.RunAsync(arguments, servers, input, terminalWidth: null).WaitAsync(Limit);
+        Assert.True(run.Code == 0, run.Error);
+        return run;
     }
 }

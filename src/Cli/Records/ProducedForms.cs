@@ -25,19 +25,19 @@ internal sealed class ProducedForms(
 
     /// <summary>Encodes a text by the topic's subject, if the topic demands that and the user has chosen no format.
     /// </summary>
-    /// <exception cref="FormatException">The text does not fit the schema.</exception>
+    /// <exception cref="UnfitRecordException">The text does not fit the schema.</exception>
     public async ValueTask<ProducerRecord> CompleteAsync(ProducerRecord record)
     {
         if (!HasKeyFormat && record.Key is { } key && await DemandedAsync(isKey: true) is { } encodeKey
             && RecordInput.FormOf(key, record.Headers, isKey: true) == PartForm.Text)
         {
-            record = record with { Key = encodeKey(key) };
+            record = record with { Key = Encode(encodeKey, key) };
         }
 
         if (!HasValueFormat && record.Value is { } value && await DemandedAsync(isKey: false) is { } encodeValue
             && RecordInput.FormOf(value, record.Headers, isKey: false) == PartForm.Text)
         {
-            record = record with { Value = encodeValue(value) };
+            record = record with { Value = Encode(encodeValue, value) };
         }
 
         return record;
@@ -66,6 +66,18 @@ internal sealed class ProducedForms(
     /// <summary>Waits a moment for the warnings, or as long as the user allows.</summary>
     public async Task EndChecksAsync() =>
         await _checks.WaitAsync(Patience, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+    private static ReadOnlyMemory<byte> Encode(PartEncoder encode, ReadOnlyMemory<byte> text)
+    {
+        try
+        {
+            return encode(text);
+        }
+        catch (FormatException error)
+        {
+            throw new UnfitRecordException(error);
+        }
+    }
 
     private async ValueTask CheckAsync(ReadOnlyMemory<byte>? part, ProducerRecord record, bool isKey)
     {

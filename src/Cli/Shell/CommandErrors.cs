@@ -163,7 +163,7 @@ internal static class CommandErrors
         {
             PrintError(
                 context, PlainErrors.Of(error), ErrorCode.None, Hints.ForInput(error.Message, context.Properties));
-            return UsageError;
+            return ErrorJudge.CausesOf(error).Any(cause => cause is UnfitRecordException) ? Failed : UsageError;
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or InvalidDataException)
         {

@@ -48,11 +48,14 @@ public sealed class WrittenFormTests(RecordsNode node)
         await node.DoAsync($"produce demands --key a -H __value_schema_id=\0\0\0\0{(char)value}", "x");
         ToolRun textValue = await node.RunAsync("produce demands --key a -f string", One);
         ToolRun textKey = await node.RunAsync("produce demands --key a --key-format string", One);
+        ToolRun unfit = await node.RunAsync("produce demands --key a", "no JSON");
+        ToolRun unfitByChoice = await node.RunAsync("produce demands --key a -f avro", "no JSON");
 
         var stored = await node.StoredAsync("demands");
         Assert.Equal([encoded.Key, encoded.Key, encoded.Key], stored.Select(one => one.Key));
         Assert.Equal([encoded.Value, encoded.Value, [120]], stored.Select(one => one.Value));
-        Assert.Equal((1, 1), (textValue.Code, textKey.Code));
+        Assert.Equal((1, 1, 1, 2), (textValue.Code, textKey.Code, unfit.Code, unfitByChoice.Code));
+        Assert.Contains("line 1: invalid JSON", unfit.Error);
     }
 
     [Fact]

@@ -29,7 +29,9 @@ internal sealed class GroupProgress
         try
         {
             string cluster = (await admin.Cluster.DescribeAsync(cancellation: limit.Token)).ClusterId;
-            var urls = given.Length > 0 ? given.ToAsyncEnumerable() : AdminEndpoints.DiscoverAsync(admin, limit.Token);
+            var urls = given.Length > 0
+                ? given.ToAsyncEnumerable()
+                : AdminEndpoints.DiscoverAsync(context, admin, limit.Token);
             await foreach (Uri url in urls)
             {
                 using HttpClient http = AdminEndpoints.Connect(context, url);

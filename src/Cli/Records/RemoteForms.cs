@@ -54,9 +54,8 @@ internal sealed class RemoteForms(
 
     private Task<IReadOnlySet<AclOperation>?> ReadAllowedAsync()
     {
-        // This is the first request. Once the client knows all brokers, it would ask a random one for settings and
-        // metadata, and that one can hang.
-        admin.Calls.Cluster.Favourite ??= context.Cluster.LastReached;
+        // All other requests follow this one.
+        context.Cluster.KeepToReachedBroker(admin);
         return TryAskAsync(admin.Acls.AllowedOnTopicsAsync([topic.Name], cancellation));
     }
 

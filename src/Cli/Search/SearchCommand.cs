@@ -117,7 +117,9 @@ internal sealed class SearchCommand
     {
         Uri[] given = _endpoints.Given(context);
         List<string> failures = [];
-        var urls = admin is null ? given.ToAsyncEnumerable() : AdminEndpoints.DiscoverAsync(admin, cancellation);
+        var urls = admin is null
+            ? given.ToAsyncEnumerable()
+            : AdminEndpoints.DiscoverAsync(context, admin, cancellation);
         await foreach (Uri url in urls)
         {
             try

@@ -36,10 +36,10 @@ internal sealed class AdminEndpoints
     /// <summary>Reads the URLs from the brokers' configs, and returns each as soon as its broker responds.</summary>
     /// <exception cref="ToolException">The user may not read the configs.</exception>
     public static async IAsyncEnumerable<Uri> DiscoverAsync(
-        KafkaAdmin admin, [EnumeratorCancellation] CancellationToken cancellation)
+        ToolContext context, KafkaAdmin admin, [EnumeratorCancellation] CancellationToken cancellation)
     {
         await foreach ((_, ErrorCode error, Uri[]? urls) in ReadListenersAsync(
-            admin, [OwnConfigs.AdminAdvertised, OwnConfigs.AdminListeners], cancellation))
+            context, admin, [OwnConfigs.AdminAdvertised, OwnConfigs.AdminListeners], cancellation))
         {
             if (error == ErrorCode.ClusterAuthorizationFailed)
             {
@@ -60,10 +60,12 @@ internal sealed class AdminEndpoints
     /// broker does not know the config keys, or does not show them to this user.
     /// </summary>
     public static async IAsyncEnumerable<(BrokerNode Broker, ErrorCode Error, Uri[]? Urls)> ReadListenersAsync(
-        KafkaAdmin admin, string[] keys, [EnumeratorCancellation] CancellationToken cancellation)
+        ToolContext context, KafkaAdmin admin, string[] keys, [EnumeratorCancellation] CancellationToken cancellation)
     {
         ConfigDetail detail = new() { Keys = keys };
-        var calls = (await admin.Cluster.DescribeAsync(cancellation: cancellation)).Brokers.Select(async broker =>
+        var brokers = (await admin.Cluster.DescribeAsync(cancellation: cancellation)).Brokers;
+        context.Cluster.KeepToReachedBroker(admin);
+        var calls = brokers.Select(async broker =>
             (broker, await admin.Configs.DescribeAsync([ConfigResource.Broker(broker.Id)], detail, cancellation)));
         await foreach (var call in Task.WhenEach(calls))
         {

@@ -1,4 +1,5 @@
 using KRaftSharp.Client;
+using KRaftSharp.Client.Admin;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 
@@ -32,18 +33,6 @@ internal sealed class ClusterWatch(Action<string, BrokerAddress> onFound, Action
     public AddressFindings Addresses { get; } = new(TimeProvider.System);
 
     public MissingRights Rights { get; } = new();
-
-    /// <summary>The broker that has last responded on a new connection.</summary>
-    public BrokerAddress? LastReached
-    {
-        get
-        {
-            lock (_gate)
-            {
-                return _lastReached;
-            }
-        }
-    }
 
     /// <summary>True if a quota has delayed the command noticeably.</summary>
     public bool IsThrottled => Volatile.Read(ref _throttles) > 0;
@@ -88,6 +77,18 @@ internal sealed class ClusterWatch(Action<string, BrokerAddress> onFound, Action
         lock (_gate)
         {
             return _reached.Contains(address);
+        }
+    }
+
+    /// <summary>Makes a client send its requests for any broker to one that has responded. Once the client knows all
+    /// brokers, it would otherwise ask a random one, and that one can hang.</summary>
+    /// <remarks>Only for brief work: a broker that is cut off from the controller responds too, with old metadata.
+    /// </remarks>
+    public void KeepToReachedBroker(KafkaAdmin admin)
+    {
+        lock (_gate)
+        {
+            admin.Calls.Cluster.Favourite ??= _lastReached;
         }
     }
 

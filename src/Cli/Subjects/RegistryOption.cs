@@ -37,7 +37,7 @@ internal sealed class RegistryOption
         List<string> failures = [];
         string hint = "give its address with --registry URL; a node serves it on schema.registry.listeners";
         await foreach ((BrokerNode broker, _, Uri[]? urls) in AdminEndpoints.ReadListenersAsync(
-            admin, [OwnConfigs.RegistryListeners, OwnConfigs.RegistryOptionalListeners], cancellation))
+            context, admin, [OwnConfigs.RegistryListeners, OwnConfigs.RegistryOptionalListeners], cancellation))
         {
             foreach (Uri url in (urls ?? [new UriBuilder("http", broker.Host, UsualPort).Uri]).Where(tried.Add))
             {

@@ -1,7 +1,9 @@
 using System.Net;
 using System.Net.Sockets;
 using KRaftSharp.Cli;
+using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
+using KRaftSharp.Client.Network;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Testing;
@@ -129,6 +131,27 @@ public sealed class SilentLeaderTests
             await using KafkaAdmin admin = KafkaAdmin.Create(options);
             await admin.Topics.ListAsync();
         }
+    }
+
+    [Fact]
+    public async Task KeepToReachedBroker_ClientKnowsAllBrokers_AsksNoOtherOne()
+    {
+        await using KafkaTestCluster cluster = await KafkaTestCluster.StartAsync(3);
+        ClusterWatch watch = new((_, _) => { }, _ => { });
+        AdminOptions options = new() { BootstrapServers = cluster.Nodes[1].Address, Observer = watch };
+        await using KafkaAdmin admin = KafkaAdmin.Create(options);
+        await admin.Calls.Cluster.RefreshAsync();
+
+        watch.KeepToReachedBroker(admin);
+        HashSet<BrokerAddress?> asked = [];
+        for (int i = 0; i < 20; i++)
+        {
+            using BrokerResponse response =
+                await admin.Calls.Cluster.SendToAnyAsync(new MetadataRequest(), new(4, short.MaxValue), Limit);
+            asked.Add(response.From);
+        }
+
+        Assert.NotNull(Assert.Single(asked));
     }
 
     private static Task<ToolRun> DoAsync(KafkaTestCluster cluster, string command, string input = "") =>

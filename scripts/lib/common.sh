@@ -256,14 +256,20 @@ build_benchmarks() {
   benchmarks=$root/benchmarks/bin/Release/net10.0/KRaftSharp.Benchmarks.dll
 }
 
-# run_on_tool NAME ARGUMENTS...: execs a benchmark that starts its own nodes from the precompiled tool.
+# run_on_tool NAME ARGUMENTS...: execs a benchmark that starts its own nodes from the precompiled tool, or with
+# --native from the native binary.
 run_on_tool() {
-  case ${2:-} in
-    -h | --help) usage; exit 0 ;;
-  esac
-  KRAFTSHARP_PRECOMPILE="wait" build_tool
+  local argument arguments=() is_native=''
+  for argument in "${@:2}"; do
+    case $argument in
+      -h | --help) usage; exit 0 ;;
+      --native) is_native=1 ;;
+      *) arguments+=("$argument") ;;
+    esac
+  done
+  if [ -n "$is_native" ]; then build_native; else KRAFTSHARP_PRECOMPILE="wait" build_tool; fi
   build_benchmarks
-  exec dotnet "$benchmarks" "$1" "${tool_command[*]}" "${@:2}"
+  exec dotnet "$benchmarks" "$1" "${tool_command[*]}" ${arguments[@]+"${arguments[@]}"}
 }
 
 # The load generator. Without tiers, no recompilation competes with the servers during a run.

@@ -56,7 +56,8 @@ run docs/operate/quorum.md kraft.version=1 'upgraded to 1'
 
 printf '\0\0\0\0\0\0\0\052|%s\n' '{"customer":{"id":17},"total":101,"state":"refunded"}' |
   kcat -b localhost -P -t orders -K '|' # the key is the long 42
-run docs/reference/search.md --newest-first refunded
+echo traced | kcat -b localhost -P -t payouts -H traceId=abc123
+run docs/reference/search.md --newest-first traced
 [ "$(grep -c refunded block.log)" = 4 ]
 
 kraftsharp topics create orders.shipping.retry-1 >/dev/null

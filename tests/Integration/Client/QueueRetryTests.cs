@@ -6,6 +6,7 @@ using KRaftSharp.Client.Hosting;
 using KRaftSharp.Client.Producer;
 using KRaftSharp.Client.Sharing;
 using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Testing;
 using KRaftSharp.Tests.Integration.Tool;
 using Microsoft.Extensions.Configuration;
@@ -128,16 +129,27 @@ public sealed class QueueRetryTests : IAsyncLifetime
     [Fact]
     public async Task Retry_CommitsHang_BeginsWithoutOne()
     {
+        // The fault begins with the commit before the call. An earlier commit that hangs would keep the reader from
+        // fetching the retry at all.
+        TaskCompletionSource<TestFault> held = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        _handle = (call, stopping) => call.Attempt == 1 ? FailOnce(call, stopping) : held.Task.WaitAsync(stopping);
+        _cluster.Requests.Sweep = (request, next) =>
+        {
+            if (!held.Task.IsCompleted && request.Message is OffsetCommitRequest commit
+                && commit.Topics.SelectMany(topic => topic.Partitions).Any(one => one.CommittedMetadata is [_, ..]))
+            {
+                held.SetResult(_cluster.Faults.HoldCommits("g.retries"));
+            }
+
+            return next();
+        };
         await _cluster.CreateTopicAsync("t.g.retry-1");
         await ProduceAsync("a");
+
         await StartAsync();
-        await _cluster.Group("g").CaughtUpAsync();
-        await Wait.UntilAsync(async () => await MetadataAsync() == "");
 
-        using TestFault hold = _cluster.Faults.HoldCommits("g.retries");
-        await ProduceAsync("b");
-
-        await UntilCalledAsync("b", attempt: 2);
+        await UntilCalledAsync("a", attempt: 2);
+        using TestFault hold = await held.Task.WaitAsync(Wait.Timeout);
         await hold.HitAsync();
     }
 

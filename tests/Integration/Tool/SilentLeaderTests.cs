@@ -55,11 +55,12 @@ public sealed class SilentLeaderTests
     }
 
     [Theory]
-    [InlineData("", "")]
-    [InlineData("616c696365", "")]
-    [InlineData("000000000000002a", "")]
-    [InlineData("0000000002faf080", " --key-format long")]
-    public async Task ForKey_SubjectCannotChangeTheBytes_DoesNotAskTheRegistry(string storedKey, string options)
+    [InlineData("", "", true)]
+    [InlineData("616c696365", "", true)]
+    [InlineData("000000000000002a", "", false)]
+    [InlineData("0000000002faf080", " --key-format long", true)]
+    public async Task ForKey_SubjectCannotChangeTheBytes_DoesNotAskTheRegistry(
+        string storedKey, string options, bool isQuiet)
     {
         await using KafkaTestCluster cluster = await KafkaTestCluster.StartAsync();
         await cluster.CreateTopicAsync("orders");
@@ -74,6 +75,7 @@ public sealed class SilentLeaderTests
         ToolRun run = await DoAsync(
             cluster, $"partitions for-key orders 7 --registry http://{silent.LocalEndpoint}{options}");
 
+        Assert.Equal(isQuiet, run.Error == "");
         Assert.DoesNotContain("registry", run.Error);
         Assert.False(silent.Pending());
     }

@@ -1,7 +1,7 @@
 # Builds the image for the engine's architecture, amd64 or arm64: docker build -t kraftsharp .
 ARG BASE_IMAGE=debian:12-slim
-ARG SDK_IMAGE=mcr.microsoft.com/dotnet/sdk:10.0
-ARG VERSION=0.9.0
+ARG SDK_IMAGE=mcr.microsoft.com/dotnet/sdk:11.0
+ARG VERSION=1.0.0
 
 FROM ${SDK_IMAGE} AS sdk
 

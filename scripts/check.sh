@@ -17,7 +17,7 @@
 #   copies            a mirror and a backup of a running Apache Kafka, with Java clients
 #   pages             the console's pages in each theme and width; the guide on adding and removing brokers
 #   commands          our commands with Kafka's names against all recordings of Kafka's tools
-#   efcore            the outbox and the inbox with the next EF Core, on the next .NET
+#   efcore            the outbox and the inbox with a later EF Core than they are built for
 #   lint              shellcheck for the scripts, and the TypeScript compiler for the console's JavaScript
 #   advisories        fails if a package that we use has a security advisory
 #   layers            prints the directories of each project in the order of their dependencies (also called rooms)

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # pack.sh [client] [DIR]: builds the NuGet packages of the libraries and the CLI (default: artifacts/packages).
 # With client, only KRaftSharp.Client, its extensions and their dependencies, which need no build of the server.
-# The version is 0.9.N, where N is the number of commits. Uncommitted changes add a fourth number.
+# The version is 1.0.N, where N is the number of commits. Uncommitted changes add a fourth number.
 # The build is deterministic: the same commit gives the same assemblies in any directory.
 set -euo pipefail
 # shellcheck source=scripts/lib/common.sh

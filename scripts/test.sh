@@ -174,7 +174,7 @@ share_precompiled() {
   for name in Unit Property Integration Interop; do
     folder=tests/$name/bin/Release
     rm -rf "$folder/$build"
-    cp -Rl "$folder/net10.0" "$folder/$build" 2>/dev/null || cp -R "$folder/net10.0/." "$folder/$build"
+    cp -Rl "$folder/net11.0" "$folder/$build" 2>/dev/null || cp -R "$folder/net11.0/." "$folder/$build"
     for file in "$artifacts"/tool/*.dll; do
       cmp -s "$file" "$folder/$build/${file##*/}" || continue
       rm "$folder/$build/${file##*/}" # it is a link to the compiler's output
@@ -231,7 +231,7 @@ if with_clients; then
   scripts/lib/install-clients.sh >"$work/missing" 2>"$work/install" &
   installing=$!
 fi
-build=net10.0 jobs=''
+build=net11.0 jobs=''
 awaited build_parts
 if [ -n "$installing" ] && ! wait "$installing"; then
   tail -20 "$work/install"

@@ -29,11 +29,9 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        sdk: [10.0.100, 11.0.x] # the oldest and the newest that global.json accepts
+        sdk: [11.0.100, 11.0.x] # the oldest and the newest that global.json accepts
     runs-on: ubuntu-latest
     timeout-minutes: 60
-    env:
-      DOTNET_ROLL_FORWARD: LatestMajor # the installer adds a runtime of .NET 10 to each SDK
     steps:
       - uses: actions/checkout@v6
       - uses: ./.github/actions/sdk
@@ -87,7 +85,7 @@ jobs:
       - run: dotnet build tests/Integration -c Release -p:RunAnalyzers=false
       # A skipped test fails the job, so that it cannot pass without the server.
       - run: >-
-          dotnet tests/Integration/bin/Release/net10.0/KRaftSharp.Tests.Integration.dll
+          dotnet tests/Integration/bin/Release/net11.0/KRaftSharp.Tests.Integration.dll
           -noColor -failSkips -class '*OnSqlServer'
 
   check:

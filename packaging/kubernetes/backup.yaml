@@ -37,7 +37,7 @@ spec:
           restartPolicy: Never
           containers:
             - name: create
-              image: kraftsharp:0.9.0
+              image: kraftsharp:1.0.0
               imagePullPolicy: IfNotPresent
               terminationMessagePolicy: FallbackToLogsOnError
               securityContext:
@@ -100,7 +100,7 @@ spec:
           restartPolicy: Never
           containers:
             - name: prune
-              image: kraftsharp:0.9.0
+              image: kraftsharp:1.0.0
               imagePullPolicy: IfNotPresent
               terminationMessagePolicy: FallbackToLogsOnError
               securityContext:

@@ -110,7 +110,7 @@ spec:
               strimzi.io/cluster: "kraftsharp"
       containers:
         - name: kafka
-          image: kraftsharp:0.9.0
+          image: kraftsharp:1.0.0
           imagePullPolicy: IfNotPresent
           terminationMessagePolicy: FallbackToLogsOnError
           securityContext:

@@ -57,7 +57,7 @@ if has_kafka; then
 fi
 if [ -n "${KRAFTSHARP_DEKAF_HOME:-}" ]; then
   KRAFTSHARP_DEKAF_HOME=$(realpath -e "$KRAFTSHARP_DEKAF_HOME") build_project benchmarks/DekafWorker
-  clients+=(--client "dekaf=dotnet '$root/benchmarks/DekafWorker/bin/Release/net10.0/DekafWorker.dll'")
+  clients+=(--client "dekaf=dotnet '$root/benchmarks/DekafWorker/bin/Release/net11.0/DekafWorker.dll'")
 fi
 
 make_sides client

@@ -32,4 +32,4 @@ build_project benchmarks/Outbox
 make_sides outbox
 trap remove_sides EXIT
 side ours up --nodes 1 >/dev/null
-dotnet "$root/benchmarks/Outbox/bin/Release/net10.0/OutboxBench.dll" "$(address ours 1)" "$rounds" "$libraries" "${loads[@]}"
+dotnet "$root/benchmarks/Outbox/bin/Release/net11.0/OutboxBench.dll" "$(address ours 1)" "$rounds" "$libraries" "${loads[@]}"

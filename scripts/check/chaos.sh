@@ -40,7 +40,7 @@ mkdir -p "$report"
 rm -f "$report"/*.log "$report"/*.txt "$report"/*.svg "$report"/*.json
 [ -n "$data" ] || data=$(mktemp -d -u "${TMPDIR:-/tmp}/kraftsharp-chaos.XXXXXX")
 code=0
-dotnet tests/Chaos/bin/Release/net10.0/KRaftSharp.Chaos.dll --tool "${tool:-${tool_command[1]}}" --report "$report" \
+dotnet tests/Chaos/bin/Release/net11.0/KRaftSharp.Chaos.dll --tool "${tool:-${tool_command[1]}}" --report "$report" \
   --data "$data" "${rest[@]}" || code=$?
 [ "$code" -eq 2 ] || echo "report: $report"
 exit "$code"

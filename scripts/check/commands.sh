@@ -9,5 +9,5 @@ source "$(dirname "${BASH_SOURCE[0]}")/../lib/common.sh"
 no_options "$@"
 build_project tests/Integration
 cd "$root"
-KRAFTSHARP_COMMANDS=all exec dotnet test tests/Integration/bin/Release/net10.0/KRaftSharp.Tests.Integration.dll \
+KRAFTSHARP_COMMANDS=all exec dotnet test tests/Integration/bin/Release/net11.0/KRaftSharp.Tests.Integration.dll \
   --nologo --filter 'FullyQualifiedName~KafkaCommands'

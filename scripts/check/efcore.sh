@@ -15,13 +15,13 @@ require_sdk
 build_project tests/Integration
 rm -rf "$folder"
 mkdir -p "$folder/packages"
-cp -R "$root/tests/Integration/bin/Release/net10.0" "$folder/tests"
+cp -R "$root/tests/Integration/bin/Release/net11.0" "$folder/tests"
 
 # The project only collects the packages. With the fallback, it needs no SDK that knows the later framework.
 cat >"$folder/packages/packages.csproj" <<PROJECT
 <Project Sdk="Microsoft.NET.Sdk">
   <PropertyGroup>
-    <TargetFramework>net10.0</TargetFramework>
+    <TargetFramework>net11.0</TargetFramework>
     <AssetTargetFallback>net$major.0</AssetTargetFallback>
     <RuntimeIdentifier>\$(NETCoreSdkRuntimeIdentifier)</RuntimeIdentifier>
     <SelfContained>false</SelfContained>

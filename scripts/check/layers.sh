@@ -13,5 +13,5 @@ esac
 require_sdk
 cd "$root"
 retrying "build" dotnet build tests/Unit -c Release -v q -p:RunAnalyzers=false || fail "the build failed"
-dotnet tests/Unit/bin/Release/net10.0/KRaftSharp.Tests.Unit.dll -method '*.Rooms_UseOnlyRoomsBelow' -showLiveOutput -noColor |
+dotnet tests/Unit/bin/Release/net11.0/KRaftSharp.Tests.Unit.dll -method '*.Rooms_UseOnlyRoomsBelow' -showLiveOutput -noColor |
   sed -n 's/.*\[OUTPUT\] //p' | grep -E '^ *(src/|[0-9]+ .*->)'

@@ -84,7 +84,7 @@ xargs -0 cp -pu --parents -t "$work" <"$work/files"
 (cd "$work" && find src tests -type f -not -path '*/bin/*' -not -path '*/obj/*' -print0 | sort -z |
   comm -z -23 - files | xargs -0 -r rm -f)
 cd "$work"
-bins=(tests/Property/bin/Release/net10.0 tests/Unit/bin/Release/net10.0)
+bins=(tests/Property/bin/Release/net11.0 tests/Unit/bin/Release/net11.0)
 # A fingerprint of the sources (name, size, time), to skip the build when nothing changed.
 sources=$(cd "$root" && grep -zvE '^(docs|scripts|tests/Property/Mutations)/' "$work/files" | xargs -0 stat -c '%n %s %Y' |
   sha256sum)
@@ -120,7 +120,7 @@ run_one() {
       { [ "$code" -eq 1 ] && [ -n "$seed" ]; } || return 1
       within="seed $seed" ;;
     property | unit)
-      timeout "$limit_seconds" dotnet "tests/${kind^}/bin/Release/net10.0/KRaftSharp.Tests.${kind^}.dll" \
+      timeout "$limit_seconds" dotnet "tests/${kind^}/bin/Release/net11.0/KRaftSharp.Tests.${kind^}.dll" \
         -reporter lines -method "*.$target*" >"$log" 2>&1 || code=$?
       [ "$code" -ne 124 ] || by="timed out after $limit_seconds s"
       { [ "$code" -eq 1 ] && grep -qE "^failed	.*\.${target}(\(|$)" "$log" && grep -qF "$property" "$log"; } || return 1
@@ -144,7 +144,7 @@ plant() {
   dll=KRaftSharp.$(basename "$project").dll
   local bin
   for bin in "${bins[@]}"; do
-    [ ! -f "$bin/$dll" ] || cp "$project/bin/Release/net10.0/$dll" "$bin/"
+    [ ! -f "$bin/$dll" ] || cp "$project/bin/Release/net11.0/$dll" "$bin/"
   done
 }
 

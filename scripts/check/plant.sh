@@ -23,7 +23,7 @@ class=$(sed -n 's/^property \([A-Za-z]*\)\..*/\1/p' <<<"$check")
 
 build_project tests/Property
 cd "$root"
-[ -f "tests/Property/bin/Release/net10.0/$assembly.dll" ] || fail "the failover properties do not run $project"
+[ -f "tests/Property/bin/Release/net11.0/$assembly.dll" ] || fail "the failover properties do not run $project"
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 
@@ -53,7 +53,7 @@ TARGETS
 DOTNET_TieredPGO=0 retrying "build" dotnet build "$project" -c Release --no-restore --no-dependencies -v q --nologo \
   -p:RunAnalyzers=false -p:TreatWarningsAsErrors=false -p:GenerateDocumentationFile=false \
   "-p:CustomBeforeMicrosoftCommonTargets=$work/plant.targets" || fail "the patched project does not build"
-cp -R tests/Property/bin/Release/net10.0 "$work/tests"
+cp -R tests/Property/bin/Release/net11.0 "$work/tests"
 cp "$work/out/$assembly.dll" "$work/tests"
 
 echo "Running the failover properties, and shrinking the first schedule that fails..."

@@ -68,7 +68,7 @@ lay_out() {
   local folder=$artifacts/platforms/$1
   rm -rf "$folder/app" "$folder/dotnet"
   mkdir -p "$folder"
-  cp -R "$root/tests/Platforms/bin/Release/net10.0" "$folder/app"
+  cp -R "$root/tests/Platforms/bin/Release/net11.0" "$folder/app"
   retrying "runtime of $1" dotnet msbuild "$root/scripts/check/platforms.proj" -restore -t:LayOut -nologo \
     "-p:Rid=$1" "-p:Folder=$folder" || fail "the runtime of $1 could not be laid out"
 }
@@ -103,7 +103,7 @@ run_project() {
   local code=0 result=$1/default/results/$2
   : >"$result.log"
   KRAFTSHARP_TEST_RESULTS=Z:$result.log under_wine "$1/default/data/$2" "$1/dotnet/dotnet.exe" \
-    "Z:$root/tests/$2/bin/Release/net10.0/KRaftSharp.Tests.$2.dll" -reporter lines -noColor \
+    "Z:$root/tests/$2/bin/Release/net11.0/KRaftSharp.Tests.$2.dll" -reporter lines -noColor \
     -filter '/[Category!=Slow]' -filter '/[Category=Smoke]' >"$result.out" 2>&1 || code=$?
   echo "$code" >"$result.code"
 }

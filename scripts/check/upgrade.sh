@@ -9,7 +9,7 @@ set -euo pipefail
 # shellcheck source=scripts/lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../lib/common.sh"
 
-from=a20c9b29 # release 0.8
+from=e2cd9802 # release 0.9
 rest=() commit=''
 while [ $# -gt 0 ]; do
   case $1 in
@@ -25,7 +25,7 @@ build_release() (
   git -C "$root" archive "$commit" | tar -x -C "$sources"
   root=$sources build_project src/Cli
   mkdir -p "$artifacts/releases"
-  replace_directory "$sources/src/Cli/bin/Release/net10.0" "$from"
+  replace_directory "$sources"/src/Cli/bin/Release/net* "$from"
 )
 
 if [ ! -f "$from/kraftsharp.dll" ]; then

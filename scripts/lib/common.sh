@@ -64,7 +64,7 @@ require_kafka() {
 
 require_sdk() {
   command -v dotnet >/dev/null 2>&1 ||
-    fail "the .NET SDK is missing: install .NET 10 (https://dotnet.microsoft.com/download) so that 'dotnet' is on PATH"
+    fail "the .NET SDK is missing: install .NET 11 (https://dotnet.microsoft.com/download) so that 'dotnet' is on PATH"
   # Run in the root, so that global.json applies.
   (cd "$root" && dotnet --version) >/dev/null 2>&1 ||
     fail "no .NET SDK matches global.json ($(sed -n 's/.*"version": *"\([^"]*\)".*/\1/p' "$root/global.json") or later needed)"
@@ -120,7 +120,7 @@ run_tests() {
   shift
   build_project "tests/$name"
   cd "$root"
-  exec dotnet "tests/$name/bin/Release/net10.0/KRaftSharp.Tests.$name.dll" "$@"
+  exec dotnet "tests/$name/bin/Release/net11.0/KRaftSharp.Tests.$name.dll" "$@"
 }
 
 # Lists the source files of the tool, so that a removed file also counts as a change.
@@ -244,7 +244,7 @@ compile_tool() {
       # The compiler server outlives the build and must not inherit the lock.
       build_project src/Cli 9>&- || exit 1
     fi
-    cp -R "$root/src/Cli/bin/Release/net10.0/." "$new" || exit 1
+    cp -R "$root/src/Cli/bin/Release/net11.0/." "$new" || exit 1
     (cd "$new" && cksum ./*.dll ./*.json >.build)
     replace_directory "$new" "$artifacts/tool"
   ) 9>"$artifacts/.lock" || exit 1
@@ -253,7 +253,7 @@ compile_tool() {
 # Builds benchmarks/ and sets benchmarks to its program.
 build_benchmarks() {
   build_project benchmarks
-  benchmarks=$root/benchmarks/bin/Release/net10.0/KRaftSharp.Benchmarks.dll
+  benchmarks=$root/benchmarks/bin/Release/net11.0/KRaftSharp.Benchmarks.dll
 }
 
 # run_on_tool NAME ARGUMENTS...: execs a benchmark that starts its own nodes from the precompiled tool, or with

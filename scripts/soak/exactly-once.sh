@@ -36,7 +36,7 @@ members=$root/tests/Interop/Members copier='' lives=0 kills=0
 start_copier() {
   lives=$((lives + 1))
   if [ "$client" = kraftsharp ]; then
-    dotnet "$root/samples/ExactlyOnce/bin/Release/net10.0/ExactlyOnce.dll" "$bootstrap" in out one >"$work/copier" 2>&1 &
+    dotnet "$root/samples/ExactlyOnce/bin/Release/net11.0/ExactlyOnce.dll" "$bootstrap" in out one >"$work/copier" 2>&1 &
   elif [ "$client" = java ]; then
     java -Xmx256M -cp "$kafka_jars" "$members/JavaCopier.java" "$bootstrap" in out copier "$protocol" >"$work/copier" 2>&1 &
   else

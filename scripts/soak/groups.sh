@@ -43,5 +43,5 @@ prepare_soak "soak"
 trap finish_soak EXIT
 create_topic soak
 build_tool
-KRAFTSHARP_TEST_TOOL=${tool_command[1]} dotnet "$root/tests/Interop/bin/Release/net10.0/KRaftSharp.Tests.Interop.dll" \
+KRAFTSHARP_TEST_TOOL=${tool_command[1]} dotnet "$root/tests/Interop/bin/Release/net11.0/KRaftSharp.Tests.Interop.dll" \
   groups "$bootstrap" soak "$input" "$client" "$protocol" "$change"

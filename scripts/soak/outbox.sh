@@ -20,5 +20,5 @@ done
 
 build_project tests/Interop
 for server in "${servers[@]}"; do
-  dotnet "$root/tests/Interop/bin/Release/net10.0/KRaftSharp.Tests.Interop.dll" outbox "$server"
+  dotnet "$root/tests/Interop/bin/Release/net11.0/KRaftSharp.Tests.Interop.dll" outbox "$server"
 done

@@ -9,7 +9,7 @@ set -euo pipefail
 # shellcheck source=scripts/lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../lib/common.sh"
 
-program=tests/Interop/bin/Release/net10.0/KRaftSharp.Tests.Interop.dll
+program=tests/Interop/bin/Release/net11.0/KRaftSharp.Tests.Interop.dll
 scenario=(dotnet "$root/$program" queue)
 native=''
 while [ $# -gt 0 ]; do

@@ -12,4 +12,4 @@ unshare --map-root-user --mount true || fail "needs unshare with user namespaces
 build_project samples/Shop
 build_project tests/Interop
 cd "$root"
-exec unshare --map-root-user --mount dotnet tests/Interop/bin/Release/net10.0/KRaftSharp.Tests.Interop.dll service
+exec unshare --map-root-user --mount dotnet tests/Interop/bin/Release/net11.0/KRaftSharp.Tests.Interop.dll service

@@ -22,5 +22,5 @@ done
 require_kafka
 build_project tests/Interop
 build_tool
-KRAFTSHARP_TEST_TOOL=${tool_command[1]} dotnet "$root/tests/Interop/bin/Release/net10.0/KRaftSharp.Tests.Interop.dll" \
+KRAFTSHARP_TEST_TOOL=${tool_command[1]} dotnet "$root/tests/Interop/bin/Release/net11.0/KRaftSharp.Tests.Interop.dll" \
   tiered "${given[0]}" "${given[1]:-}" "$base"

@@ -21,7 +21,7 @@ internal sealed class SwitchedCopy(string root, string work)
     public IReadOnlyList<Guard> Guards => _switches.Guards;
 
     public string RunnerOf(string suite) =>
-        Path.Combine(Tree, "tests", suite, "bin", "Release", "net10.0", $"KRaftSharp.Tests.{suite}.dll");
+        Path.Combine(Tree, "tests", suite, "bin", "Release", "net11.0", $"KRaftSharp.Tests.{suite}.dll");
 
     public void Update()
     {

@@ -14,7 +14,7 @@ internal static class Repository
 
     /// <summary>Returns a file of another project's build, in the configuration of these tests.</summary>
     public static string BuildOf(string project, string file) =>
-        PathOf(project, "bin", new DirectoryInfo(AppContext.BaseDirectory).Parent!.Name, "net10.0", file);
+        PathOf(project, "bin", new DirectoryInfo(AppContext.BaseDirectory).Parent!.Name, "net11.0", file);
 
     /// <summary>Lets scripts/test.sh print which of Kafka's recordings a run has used.</summary>
     /// <param name="fullSet">Their folder, or null for the subset in the repository.</param>

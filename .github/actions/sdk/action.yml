@@ -2,8 +2,8 @@ name: Install the SDK
 description: Installs one .NET SDK on a runner, and hides the runner's own.
 inputs:
   version:
-    description: A version such as 10.0.100, or the newest of a release, such as 10.0.x
-    default: 10.0.x
+    description: A version such as 11.0.100, or the newest of a release, such as 11.0.x
+    default: 11.0.x
 runs:
   using: composite
   steps:

@@ -14,10 +14,10 @@ runs:
       shell: bash
     - uses: actions/setup-dotnet@v5
       with:
-        dotnet-version: 10.0.x
+        dotnet-version: 11.0.x
     - uses: actions/setup-node@v6
       with:
-        node-version: 24
+        node-version: 26
     - uses: mamba-org/setup-micromamba@v3 # for SeaweedFS
       with:
         init-shell: none

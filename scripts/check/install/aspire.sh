@@ -4,7 +4,7 @@ source "$(dirname "$0")/steps.sh"
 mkdir -p tmp/kraftsharp-aspire-killed
 touch -d yesterday tmp/kraftsharp-aspire-killed/{owner.lock,}
 export TMPDIR=$PWD/tmp
-run() { dotnet Driver/bin/Debug/net10.0/Driver.dll "$@" >aspire.log 2>&1; }
+run() { dotnet Driver/bin/Debug/net11.0/Driver.dll "$@" >aspire.log 2>&1; }
 
 run --nodes=3 --records=1
 [ -z "$(find tmp -name 'kraftsharp-aspire-*')" ]

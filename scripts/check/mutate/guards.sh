@@ -15,7 +15,7 @@ set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/../../lib/common.sh"
 
 case " $* " in *' -h '* | *' --help '*) usage; exit 0 ;; esac
-tool=$root/tests/Guards/bin/Release/net10.0/KRaftSharp.Guards.dll
+tool=$root/tests/Guards/bin/Release/net11.0/KRaftSharp.Guards.dll
 if [ ! -f "$tool" ] || [ -n "$(find "$root/tests/Guards" -maxdepth 1 -type f -newer "$tool")" ]; then
   build_project tests/Guards >&2
   touch "$tool"

@@ -7,7 +7,7 @@ namespace KRaftSharp.Tests.Interop.Engines;
 /// <param name="functions">Shell functions for all commands. They pass $context to the engine's programs.</param>
 internal sealed class EngineShell(string context, string image, string oldImage, string functions) : IDisposable
 {
-    public const string Release = "a20c9b29"; // 0.8
+    public const string Release = "e2cd9802"; // 0.9
 
     private const string Common = """
         trap 'echo "failed: $BASH_COMMAND" >&2' ERR

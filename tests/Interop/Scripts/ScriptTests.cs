@@ -23,7 +23,7 @@ public sealed class ScriptTests : IDisposable
         cat >../bin/dotnet <<'SDK'
         #!/usr/bin/env bash
         echo "$*" >>"${0%/*}/calls"
-        out=src/Cli/bin/Release/net10.0
+        out=src/Cli/bin/Release/net11.0
         case $1 in
           build)
             [ ! -f ../killed ] || exit 0
@@ -158,7 +158,7 @@ public sealed class ScriptTests : IDisposable
 
     [Fact]
     public async Task Scripts_InAWorktree_BuildThereAndCountTheCommits() => Assert.Equal(
-        "two\n0.9.2\n", await RunAsync(FakeSdk + """
+        "two\n1.0.2\n", await RunAsync(FakeSdk + """
             touch src/Cli/A.csproj; git init -q; commit
             git worktree add -q ../tree; cd ../tree; echo two >src/code; commit
             scripts/kraftsharp; scripts/pack.sh >&2

@@ -81,7 +81,7 @@ internal sealed class ShopRun(ShopNodes nodes, KafkaTestCluster registry, HttpCl
 
     private Process StartShop()
     {
-        string folder = Repository.PathOf("samples", "Shop", "bin", "Release", "net10.0");
+        string folder = Repository.PathOf("samples", "Shop", "bin", "Release", "net11.0");
         Directory.CreateDirectory(Path.GetDirectoryName(LogFile)!);
         return Process.Start("bash",
         [

@@ -21,7 +21,7 @@ internal static class ReleasedUseRun
 
     private const string Samples = """
         set -e
-        sample() { exec dotnet "samples/$1/bin/Release/net10.0/$1.dll" "${@:2}"; }
+        sample() { exec dotnet "samples/$1/bin/Release/net11.0/$1.dll" "${@:2}"; }
         prints() {
           sample "${@:2}" >out &
           until [ "$(wc -l <out)" -ge "$1" ]; do kill -0 $!; sleep 0.2; done

@@ -43,7 +43,7 @@ internal sealed class ThreadWatch : IDisposable
     public string? WhyNotInline => (_sweep, Environment.GetEnvironmentVariable(InlineCompletions)) switch
     {
         (not null, _) => null,
-        (_, null or "1") => $"this release does not know the sockets of .NET {Environment.Version}; run it on .NET 10",
+        (_, null or "1") => $"this release does not know the sockets of .NET {Environment.Version}; run it on .NET 11",
         _ => $"{InlineCompletions} turns that off; unset it",
     };
 

@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Globalization;
-using System.Net.Http.Json;
 using KRaftSharp.Benchmarks.Load;
 using KRaftSharp.Benchmarks.Report;
 using KRaftSharp.Client;

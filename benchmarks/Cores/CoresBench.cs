@@ -142,7 +142,7 @@ internal sealed class CoresBench(ILookup<string, string> options)
                 (double seconds, long operations) = (watch.Elapsed.TotalSeconds, load.Operations - before);
                 double[] used = [.. pids.Zip(start, (pid, first) => (IdleCpu.SecondsOf(pid) - first) / seconds)];
                 Console.WriteLine($"| {name} | {count}{(isShared ? ", shared" : "")} | {operations / seconds:N0} "
-                    + $"| {used[..^1].Max():F2} | {used[^1]:F2} |");
+                    + $"| {used.SkipLast(1).Max():F2} | {used[^1]:F2} |");
             });
 
             async Task PinAllAsync(Side side)

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Net.Http.Json;
 using KRaftSharp.Benchmarks.Report;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;

@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Http.Json;
 using KRaftSharp.Client.EntityFrameworkCore;
 using KRaftSharp.Client.Hosting;
 using KRaftSharp.Client.Producer;

@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Http.Json;
 using KRaftSharp.Testing;
 using Microsoft.AspNetCore.Mvc.Testing;
 using Microsoft.Extensions.DependencyInjection;

@@ -40,8 +40,11 @@ fi
 
 sources=$(mktemp -d)
 trap 'rm -rf "$sources"' EXIT
-git -C "$root" archive "$commit" README.md docs samples 'Directory.*' global.json | tar -x -C "$sources"
-sed -i "s|\.\./\.\./src|$root/src|g" "$sources"/samples/*/*.csproj
+git -C "$root" archive "$commit" README.md docs samples | tar -x -C "$sources"
+# The samples move to our version of .NET, as the upgrade page tells users to.
+cp "$root"/Directory.* "$root/global.json" "$sources"
+sed -i -e "s|\.\./\.\./src|$root/src|g" -e 's|>net[0-9.]*</TargetFramework>|>net11.0</TargetFramework>|' \
+  "$sources"/samples/*/*.csproj
 (cd "$sources" && printf '<Solution>%s</Solution>' "$(printf '<Project Path="%s" />' samples/*/*.csproj)" >samples.slnx)
 retrying "build" dotnet build "$sources/samples.slnx" -c Release -p:RunAnalyzers=false \
   -p:ShouldUnsetParentConfigurationAndPlatform=false || fail "the samples of the release do not compile"

@@ -35,7 +35,7 @@ internal static class PeerMessages
     public static CreateTopicsRequest CreateTopics(List<CreateTopicsRequest.CreatableTopic> topics, TimeSpan timeout) =>
         new() { Topics = topics, TimeoutMs = ServerTimeoutMs(timeout) };
 
-    public static ProduceRequest Produce(TopicImage topic, int partition, Memory<byte> batch, TimeSpan timeout)
+    public static ProduceRequest Produce(TopicImage topic, int partition, ReadOnlyMemory<byte> batch, TimeSpan timeout)
     {
         ProduceRequest.PartitionProduceData data = new() { Index = partition, Records = batch };
         return new ProduceRequest

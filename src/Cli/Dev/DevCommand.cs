@@ -109,7 +109,8 @@ internal sealed class DevCommand
             catch (Exception error) when (error is DevException or KafkaException or ArgumentException
                 or KeyNotFoundException or IOException or InvalidDataException or UnauthorizedAccessException)
             {
-                await context.Io.Error.WriteLineAsync($"{context.Command}: {VisibleText.Line(error.Message)}");
+                await context.Io.Error.WriteLineAsync(
+                    $"{context.Command}: {VisibleText.Line(error.Message)}", CancellationToken.None);
                 return CommandErrors.Failed;
             }
             finally

@@ -72,7 +72,7 @@ internal static class GroupsWaitCommand
             : [$"the cluster at {context.Servers} has not described the group in that time"];
         foreach (string line in lines.SelectMany(context.Screen.Wrap))
         {
-            await context.Configuration.Error.WriteLineAsync(line);
+            await context.Configuration.Error.WriteLineAsync(line, CancellationToken.None);
         }
     }
 }

@@ -216,7 +216,7 @@ internal sealed class ProduceCommand
         }
         else if (!context.Value(_quiet))
         {
-            await context.Configuration.Error.WriteLineAsync(delivery.ToString());
+            await context.Configuration.Error.WriteLineAsync(delivery.ToString(), CancellationToken.None);
         }
 
         failed.List();

@@ -202,9 +202,9 @@ internal static class UsersCommand
 
         if (context.Configuration.IsInputTerminal)
         {
-            await context.Configuration.Error.WriteAsync("password (it is not shown): ");
+            await context.Configuration.Error.WriteAsync("password (it is not shown): ", CancellationToken.None);
             string typed = SecretLine.Read(context.Configuration.ReadKey);
-            await context.Configuration.Error.WriteLineAsync();
+            await context.Configuration.Error.WriteLineAsync(CancellationToken.None);
             return typed.Length > 0 ? typed : throw new ArgumentException("no password was given");
         }
 

@@ -33,7 +33,7 @@ internal static class StorageAction
             catch (Exception error) when (error is NodeConfigException or StorageException or FormatException)
             {
                 await arguments.InvocationConfiguration.Error.WriteLineAsync(
-                    $"kraftsharp {CommandErrors.PathOf(command)}: {error.Message}");
+                    $"kraftsharp {CommandErrors.PathOf(command)}: {error.Message}", CancellationToken.None);
                 return CommandErrors.Failed;
             }
         });

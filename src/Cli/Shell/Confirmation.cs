@@ -109,7 +109,7 @@ internal sealed class Confirmation
 
     public static async Task<bool> AskAsync(ToolContext context, CancellationToken cancellation)
     {
-        await context.Configuration.Error.WriteAsync("Continue? [y/N] ");
+        await context.Configuration.Error.WriteAsync("Continue? [y/N] ", CancellationToken.None);
         using StreamReader input = new(context.Configuration.InputStream, leaveOpen: true);
 
         // A read from a terminal does not end when it is cancelled, so only the wait for it is cancelled.

@@ -16,6 +16,6 @@ public static class JsonTypes
     public static JsonTypeInfo<T> Of<T>(JsonSerializerOptions options)
     {
         options.MakeReadOnly(populateMissingResolver: true);
-        return (JsonTypeInfo<T>)options.GetTypeInfo(typeof(T));
+        return options.GetTypeInfo<T>();
     }
 }

@@ -99,7 +99,7 @@ internal sealed class RemoteCatalog : IRemoteCatalog, IMetadataSubscriber
             _hasStarted = true;
             _services.Start(SuperviseAsync);
         }
-        else if (!ReferenceEquals(topic, _lastTopic) || (topic is null && delta.ChangedBrokers.Any()))
+        else if (!ReferenceEquals(topic, _lastTopic) || (topic is null && delta.ChangedBrokers.Count > 0))
         {
             _metadataChanges.Raise();
         }

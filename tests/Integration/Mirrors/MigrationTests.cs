@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Http.Json;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Client.Consumer;

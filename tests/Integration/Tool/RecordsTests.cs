@@ -56,7 +56,7 @@ public sealed class RecordsTests(ToolCluster cluster)
         Assert.Equal("7631\n7632\n", (await cluster.RunAsync([.. read, "-f", "hex"])).Output);
         string json = (await cluster.RunAsync([.. read, "--output", "json"])).Output;
         Assert.Equal(json, (await cluster.RunAsync([.. read, "-f", "json"])).Output);
-        JsonElement first = JsonDocument.Parse(json.Split('\n')[0]).RootElement;
+        JsonElement first = JsonElement.Parse(json.Split('\n')[0]);
         Assert.Equal("v1", first.GetProperty("value").GetString());
     }
 

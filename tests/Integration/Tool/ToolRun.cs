@@ -11,7 +11,7 @@ public sealed record ToolRun(int Code, string Output, string Error)
         get
         {
             Assert.True(Code == 0, $"code {Code}: {Error}");
-            return JsonDocument.Parse(Output).RootElement;
+            return JsonElement.Parse(Output);
         }
     }
 

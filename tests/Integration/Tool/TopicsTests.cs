@@ -82,7 +82,7 @@ public sealed class TopicsTests(ToolCluster cluster)
             + "  hint: did you mean 'flights-of-today'?\n",
             run.Error);
         ToolRun json = await cluster.RunAsync("topics", "describe", "flights-of-tody", "--output", "json");
-        JsonElement error = JsonDocument.Parse(json.Error).RootElement;
+        JsonElement error = JsonElement.Parse(json.Error);
         Assert.Equal("UNKNOWN_TOPIC_OR_PARTITION", error.GetProperty("error").GetString());
     }
 

@@ -49,7 +49,7 @@ internal sealed class CountedWrites : IAsyncDisposable
             next[record.Partition] += Partitions;
         }
 
-        (TimeSpan longest, _checked) = (waits[_checked..].Max(), waits.Length);
+        (TimeSpan longest, _checked) = (waits.Skip(_checked).Max(), waits.Length);
         return $"{waits.Length} records; the slowest write took {longest.TotalSeconds:F1} s";
     }
 

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Net.Http.Json;
 using KRaftSharp.Client.SchemaRegistry;
 using KRaftSharp.Testing;
 using KRaftSharp.Tests.Interop.Cluster;

@@ -1,6 +1,5 @@
 using System.Collections;
 using System.Text.Json;
-using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using Json.Schema;
@@ -46,7 +45,7 @@ public sealed class DerivedJsonSchemaTests
                 Exception? error = Record.Exception(() => SampleSchemas.Encode(ours, json));
 
                 Assert.True(error is null, $"{schema.Text}\n{json}\n{error}");
-                Assert.True(theirs.Evaluate(JsonNode.Parse(json)).IsValid, $"{schema.Text}\n{json}");
+                Assert.True(theirs.Evaluate(JsonElement.Parse(json)).IsValid, $"{schema.Text}\n{json}");
                 written++;
             }
         }
@@ -73,7 +72,7 @@ public sealed class DerivedJsonSchemaTests
 
     private static ParsedSchema Of<T>() => Parse(DerivedJsonSchema.OfWritten(
         new JsonSerializerOptions(JsonSerializerOptions.Default) { RespectNullableAnnotations = true }
-            .GetTypeInfo(typeof(T))));
+            .GetTypeInfo<T>()));
 
     private bool Chance() => _random.Next(3) == 0;
 

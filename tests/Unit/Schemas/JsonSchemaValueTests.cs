@@ -1,6 +1,5 @@
 using System.Text;
 using System.Text.Json;
-using System.Text.Json.Nodes;
 using Json.Schema;
 using KRaftSharp.Schemas.Core;
 using KRaftSharp.Schemas.Json.Patterns;
@@ -36,7 +35,7 @@ public sealed class JsonSchemaValueTests
             for (int j = 0; j < 10; j++)
             {
                 string json = Value(2).Replace('\'', '"');
-                bool isValid = theirs.Evaluate(JsonNode.Parse(json)).IsValid;
+                bool isValid = theirs.Evaluate(JsonElement.Parse(json)).IsValid;
 
                 Exception? error = Record.Exception(() => Assert.Equal(json, ours.Decode(Encode(ours, json), [])));
 
@@ -61,7 +60,7 @@ public sealed class JsonSchemaValueTests
         {
             byte[] bytes = Mutations.Of(Encoding.UTF8.GetBytes(value), _random);
             bool isValid = false;
-            _ = Record.Exception(() => isValid = theirs.Evaluate(JsonNode.Parse(bytes)).IsValid);
+            _ = Record.Exception(() => isValid = theirs.Evaluate(JsonElement.Parse(bytes)).IsValid);
 
             string? verdict = ours.Check(bytes, new());
 

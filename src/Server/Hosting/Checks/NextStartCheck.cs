@@ -187,7 +187,7 @@ internal sealed class NextStartCheck(
         }
 
         string? principal = security.ControllerPrincipal;
-        return (principal is null ? authorizer.SuperUsers.Any() : authorizer.SuperUsers.Contains(principal))
+        return (principal is null ? authorizer.SuperUsers.Count > 0 : authorizer.SuperUsers.Contains(principal))
             ? null
             : "if all controllers start together, they deny each other's votes, because they know no ACLs until they "
                 + $"have a leader. Add {principal ?? "the nodes' principal"} to {OwnConfigs.SuperUsers} on each";

@@ -25,5 +25,7 @@ internal abstract class FileWrapper(IStorageFile inner) : IStorageFile
 
     public ValueTask FlushAsync() => inner.FlushAsync();
 
+    public void DropCache(long position) => inner.DropCache(position);
+
     public void Dispose() => inner.Dispose();
 }

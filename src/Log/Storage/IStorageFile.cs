@@ -26,4 +26,11 @@ public interface IStorageFile : IDisposable
 
     /// <summary>Like <see cref="Flush"/>, without blocking. Completes on any thread.</summary>
     ValueTask FlushAsync();
+
+    /// <summary>Makes later reads from a position on return what the disk has. Meant for startup.</summary>
+    /// <remarks>When Linux cannot write a page, it reports that once, and keeps the page in its cache as if it were
+    /// written. The next process would read it, and its flush would succeed without writing it.</remarks>
+    void DropCache(long position)
+    {
+    }
 }

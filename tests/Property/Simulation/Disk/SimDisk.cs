@@ -2,12 +2,13 @@ using KRaftSharp.Protocol.Primitives;
 
 namespace KRaftSharp.Tests.Property.Simulation.Disk;
 
-/// <summary>A machine's file system: the visible tree, the durable tree, and the journal between them. A power loss
-/// keeps a prefix of the journal. The disk outlives the node's processes.</summary>
+/// <summary>A machine's file system: the visible tree, the durable tree, and the journal between them. A sync of a
+/// directory makes only the changes of that directory durable, and a power loss keeps a prefix of the others. The disk
+/// outlives the node's processes.</summary>
 internal sealed class SimDisk
 {
     private static readonly (int MinMs, int MaxMs) UsualFlushDelay = (0, 4);
-    private readonly List<Action<Tree>> _journal = [];
+    private readonly List<NameChange> _journal = [];
     private readonly Tree _durable = new();
 
     public Tree Now { get; private set; } = new();
@@ -86,17 +87,40 @@ internal sealed class SimDisk
         HasFailed = false;
     }
 
-    public void Change(Action<Tree> change)
+    /// <param name="directories">The directories whose sync makes the change durable. Without any, as for an operator's
+    /// change, the next sync makes it durable, together with all earlier changes.</param>
+    public void Change(Action<Tree> change, params string[] directories)
     {
         change(Now);
-        _journal.Add(change);
+        _journal.Add(new NameChange(change, directories));
     }
 
-    /// <summary>Makes all directory changes durable, because the file system has one journal.</summary>
+    /// <summary>Makes the changes of all directories durable.</summary>
     public void SyncNames()
     {
-        _journal.ForEach(change => change(_durable));
+        _journal.ForEach(change => change.Apply(_durable));
         _journal.Clear();
+    }
+
+    /// <summary>Makes the changes of one directory durable. A rename between two directories is atomic, so it takes the
+    /// earlier changes of the other one with it.</summary>
+    public void SyncNames(string directory)
+    {
+        HashSet<string> synced = [directory];
+        List<NameChange> due = [];
+        int lastOfOperator = _journal.FindLastIndex(static change => change.Directories.Length == 0);
+        for (int i = _journal.Count - 1; i >= 0; i--)
+        {
+            if (i <= lastOfOperator || synced.Overlaps(_journal[i].Directories))
+            {
+                synced.UnionWith(_journal[i].Directories);
+                due.Add(_journal[i]);
+                _journal.RemoveAt(i);
+            }
+        }
+
+        due.Reverse();
+        due.ForEach(change => change.Apply(_durable));
     }
 
     /// <summary>Corrupts a file that recovery reads: a partition's newest segment, its indexes or its producer
@@ -133,10 +157,11 @@ internal sealed class SimDisk
         };
         for (int i = 0; i < kept; i++)
         {
-            _journal[i](_durable);
+            _journal[i].Apply(_durable);
         }
 
         _journal.Clear();
+        _durable.RemoveUnreachable();
         Now = _durable.Copy();
         foreach (SimFile file in Now.Files.Values)
         {
@@ -148,6 +173,9 @@ internal sealed class SimDisk
         path.EndsWith("index", StringComparison.Ordinal) || path.EndsWith(".log", StringComparison.Ordinal)
             ? !path.Contains("/__cluster_metadata-0/", StringComparison.Ordinal)
             : path.EndsWith(".snapshot", StringComparison.Ordinal);
+
+    /// <param name="Directories">The directories whose entries change, or which move or vanish.</param>
+    private sealed record NameChange(Action<Tree> Apply, string[] Directories);
 
     /// <summary>Directories and named files. Paths use forward slashes and have no trailing one.</summary>
     internal sealed class Tree
@@ -213,6 +241,25 @@ internal sealed class SimDisk
             }
 
             Directories.RemoveWhere(directory => directory == path || IsInside(directory, path));
+        }
+
+        /// <summary>Returns a directory with all those below it. For a file or a missing path, returns none.</summary>
+        public IEnumerable<string> Subtree(string path) =>
+            Directories.Contains(path) ? Directories.Where(one => one == path || IsInside(one, path)) : [];
+
+        /// <summary>Removes the content of each directory whose own name is missing.</summary>
+        public void RemoveUnreachable()
+        {
+            // A parent sorts before its children.
+            foreach (string directory in Directories.ToList().Where(one => !Directories.Contains(Parent(one))))
+            {
+                Directories.Remove(directory);
+            }
+
+            foreach (string file in Files.Keys.Where(one => !Directories.Contains(Parent(one))).ToList())
+            {
+                Files.Remove(file);
+            }
         }
 
         public Tree Copy()

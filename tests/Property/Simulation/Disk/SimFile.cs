@@ -62,6 +62,28 @@ internal sealed class SimFile
         _pending.RemoveRange(0, covered);
     }
 
+    /// <summary>Does what Linux does when it cannot write: the unsynced bytes stay in the cache, but count as written,
+    /// so no later sync writes them. The file's size still reaches the disk.</summary>
+    public void FailFlush()
+    {
+        Content sized = _durable.Copy();
+        for (int i = 0; i < _pending.Count; i++)
+        {
+            _pending[i].ApplyTo(sized);
+            _pending[i] = _pending[i] with { Position = sized.Length, Bytes = null };
+        }
+    }
+
+    /// <summary>Makes the bytes of failed flushes vanish from a position on. Unsynced writes stay.</summary>
+    public void DropCache(long position)
+    {
+        Content written = _durable.Copy();
+        _pending.ForEach(operation => operation.ApplyTo(written));
+        byte[] rest = new byte[Math.Max(0, written.Length - position)];
+        written.Read(rest, position);
+        _cache.Write(rest, Math.Min(position, written.Length));
+    }
+
     /// <summary>Flushes the file and corrupts its durable content.</summary>
     /// <param name="isLog">True if the file holds record batches. Flips in offsets and leader epochs would be
     /// undetectable, so they go to the checksum instead.</param>

@@ -11,6 +11,7 @@ namespace KRaftSharp.Tests.Property.Simulation.Disk;
 internal sealed class SimStorage(SimScheduler scheduler, SimContext life, SimDisk disk, Prng random) : IStorage
 {
     private readonly HashSet<string> _locked = new(StringComparer.Ordinal);
+    private readonly HashSet<SimFile> _unflushable = [];
 
     public SimDisk Disk => disk;
 
@@ -40,7 +41,7 @@ internal sealed class SimStorage(SimScheduler scheduler, SimContext life, SimDis
             RequireSpace(path);
             file = new SimFile();
             SimFile created = file;
-            Change(tree => tree.Files[name] = created);
+            Change(tree => tree.Files[name] = created, SimDisk.Tree.Parent(name));
         }
         else if (mode == StorageOpenMode.CreateOrTruncate && !IsGone)
         {
@@ -62,7 +63,13 @@ internal sealed class SimStorage(SimScheduler scheduler, SimContext life, SimDis
         if (!disk.Now.Directories.Contains(name))
         {
             RequireSpace(path);
-            Change(tree => tree.CreateDirectories(name));
+            string parent = SimDisk.Tree.Parent(name);
+            if (!disk.Now.Directories.Contains(parent))
+            {
+                CreateDirectory(parent);
+            }
+
+            Change(tree => tree.Directories.Add(name), parent);
         }
     }
 
@@ -81,7 +88,13 @@ internal sealed class SimStorage(SimScheduler scheduler, SimContext life, SimDis
         }
 
         disk.Renaming?.Invoke(target);
-        Change(tree => tree.Rename(source, target));
+        string[] moved = [.. disk.Now.Subtree(source)];
+        Change(
+            tree => tree.Rename(source, target),
+            [
+                SimDisk.Tree.Parent(source), SimDisk.Tree.Parent(target), .. moved,
+                .. moved.Select(directory => target + directory[source.Length..]),
+            ]);
     }
 
     public void Delete(string path)
@@ -90,7 +103,7 @@ internal sealed class SimStorage(SimScheduler scheduler, SimContext life, SimDis
         string name = SimDisk.Tree.Normalize(path);
         if (disk.Now.Files.ContainsKey(name))
         {
-            Change(tree => tree.Files.Remove(name));
+            Change(tree => tree.Files.Remove(name), SimDisk.Tree.Parent(name));
         }
     }
 
@@ -100,7 +113,7 @@ internal sealed class SimStorage(SimScheduler scheduler, SimContext life, SimDis
         string name = SimDisk.Tree.Normalize(path);
         if (disk.Now.Directories.Contains(name))
         {
-            Change(tree => tree.DeleteDirectory(name));
+            Change(tree => tree.DeleteDirectory(name), [SimDisk.Tree.Parent(name), .. disk.Now.Subtree(name)]);
         }
     }
 
@@ -111,7 +124,7 @@ internal sealed class SimStorage(SimScheduler scheduler, SimContext life, SimDis
         FailFlushIfDue(directory);
         if (!IsGone)
         {
-            disk.SyncNames();
+            disk.SyncNames(SimDisk.Tree.Normalize(directory));
         }
     }
 
@@ -168,7 +181,7 @@ internal sealed class SimStorage(SimScheduler scheduler, SimContext life, SimDis
         string[] paths = [.. files.Select(static file => file.Path)];
         var done = new TaskCompletionSource<bool>();
         if (random.Below(8) == 0 || disk.FailingFlushes > 0 || !Array.TrueForAll(paths, FileExists)
-            || Array.Exists(paths, IsNeverSynced))
+            || Array.Exists(paths, path => IsNeverSynced(path) || _unflushable.Contains(disk.Now.Files[path])))
         {
             return new(false);
         }
@@ -216,11 +229,11 @@ internal sealed class SimStorage(SimScheduler scheduler, SimContext life, SimDis
             : throw new StorageException(StorageErrorKind.NotFound, directory);
     }
 
-    private void Change(Action<SimDisk.Tree> change)
+    private void Change(Action<SimDisk.Tree> change, params string[] directories)
     {
         if (!IsGone)
         {
-            disk.Change(change);
+            disk.Change(change, directories);
             disk.CountWrite();
         }
     }
@@ -274,6 +287,21 @@ internal sealed class SimStorage(SimScheduler scheduler, SimContext life, SimDis
             disk.HasFailed = true;
             throw new StorageException(StorageErrorKind.Io, path);
         }
+    }
+
+    /// <summary>Tests if a flush of a file fails. Like <c>DiskFile</c>, this process then fails all later ones.
+    /// </summary>
+    private bool FailsToFlush(SimFile file)
+    {
+        if (disk.FailingFlushes > 0 && !IsGone)
+        {
+            disk.FailingFlushes--;
+            disk.HasFailed = true;
+            file.FailFlush();
+            _unflushable.Add(file);
+        }
+
+        return _unflushable.Contains(file);
     }
 
     private sealed class Lock(HashSet<string> locked, string directory) : IDisposable
@@ -334,7 +362,11 @@ internal sealed class SimStorage(SimScheduler scheduler, SimContext life, SimDis
         {
             storage.WaitIfHanging(path, isFlush: true);
             storage.RequireThere(path);
-            storage.FailFlushIfDue(path);
+            if (storage.FailsToFlush(file))
+            {
+                throw new StorageException(StorageErrorKind.Io, path);
+            }
+
             if (!storage.IsGone && !storage.IsNeverSynced(path))
             {
                 file.CompleteFlush(file.BeginFlush());
@@ -343,16 +375,22 @@ internal sealed class SimStorage(SimScheduler scheduler, SimContext life, SimDis
 
         public ValueTask FlushAsync()
         {
-            if (storage.Disk.FailingFlushes > 0 && !storage.IsGone)
+            if (storage.FailsToFlush(file))
             {
-                storage.Disk.FailingFlushes--;
-                storage.Disk.HasFailed = true;
                 return ValueTask.FromException(new StorageException(StorageErrorKind.Io, path));
             }
 
             var done = new TaskCompletionSource();
             storage.FlushLater(storage.IsNeverSynced(path) ? [] : [file], path, done.SetResult);
             return new ValueTask(done.Task);
+        }
+
+        public void DropCache(long position)
+        {
+            if (!storage.IsGone)
+            {
+                file.DropCache(position);
+            }
         }
 
         public void Dispose()

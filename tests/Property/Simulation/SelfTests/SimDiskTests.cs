@@ -27,6 +27,23 @@ public sealed class SimDiskTests
         Assert.Equal(5, disk.Now.Files["/d/a"].Length);
     }
 
+    [Theory]
+    [InlineData("", "/d")]
+    [InlineData("", "/")]
+    [InlineData("/d/a", "/d", "/")]
+    [InlineData("/d/a /e/b", "/", "/e", "/d")]
+    public void LoseMachine_SomeDirectoriesWereSynced_KeepsTheFilesWhoseWholePathWas(
+        string kept, params string[] synced)
+    {
+        SimDisk disk = WithFile("/e/b", "x"u8);
+        AddFile(disk, "/d/a", "x"u8);
+        Array.ForEach(synced, disk.SyncNames);
+
+        disk.LoseMachine(CrashLoss.Everything, new Prng(1));
+
+        Assert.Equal(kept, string.Join(' ', disk.Now.Files.Keys));
+    }
+
     [Fact]
     public void LoseMachine_UnsyncedRename_ShowsTheOldNames()
     {
@@ -101,6 +118,7 @@ public sealed class SimDiskTests
         var file = new SimFile();
         file.Write(bytes, 0);
         file.CompleteFlush(file.BeginFlush());
-        disk.Change(tree => tree.Files[path] = file);
+        disk.Change(tree => tree.CreateDirectories(SimDisk.Tree.Parent(path)), "/");
+        disk.Change(tree => tree.Files[path] = file, SimDisk.Tree.Parent(path));
     }
 }

@@ -19,6 +19,7 @@ public sealed class SimStorageTests
         _storage = new SimStorage(_scheduler, _life, _disk, new Prng(3));
         _storage.CreateDirectory("/data/log");
         _storage.SyncDirectory("/data");
+        _storage.SyncDirectory("/");
     }
 
     [Fact]

@@ -8,6 +8,7 @@ namespace KRaftSharp.Operations;
 public static class ConfigUnits
 {
     private const string NoLimit = "no limit";
+    private const string Never = "never";
     private const string PerSecond = "/s";
 
     private static readonly Unit Size = new("bytes", Ms: 0);
@@ -19,6 +20,11 @@ public static class ConfigUnits
     public static string Resolve(string key, string value)
     {
         string text = value.Trim();
+        if (IsFlushInterval(key) && text.Equals(Never, StringComparison.OrdinalIgnoreCase))
+        {
+            return long.MaxValue.ToString(CultureInfo.InvariantCulture);
+        }
+
         if (UnitOf(key) is not { } unit || text.All(char.IsAsciiDigit))
         {
             return value;
@@ -50,6 +56,12 @@ public static class ConfigUnits
     /// <summary>Returns a value such as "30 days" or "1 GiB"; null if it is no duration or size.</summary>
     public static string? InWords(string key, string? value)
     {
+        if (IsFlushInterval(key) && JavaNumbers.TryParseInteger(value?.Trim() ?? "", out long interval)
+            && interval == long.MaxValue)
+        {
+            return Never;
+        }
+
         if (UnitOf(key) is not { } unit || !JavaNumbers.TryParseInteger(value?.Trim() ?? "", out long number))
         {
             return null;
@@ -92,6 +104,9 @@ public static class ConfigUnits
     // These are the keys for which -1 means no limit.
     private static bool IsRetention(string key) => key.Split('.') is ["retention", _] or ["log", "retention", _]
         or [.., "local", "retention", _];
+
+    private static bool IsFlushInterval(string key) =>
+        key.Split('.') is ["flush", "messages" or "ms"] or ["log", "flush", "interval", "messages" or "ms"];
 
     private static Unit? UnitOf(string key) => key.Split('.', '_', '-') switch
     {

@@ -82,7 +82,6 @@ internal sealed class BrokerRole
             Offload = environment.Offload,
             Spread = environment.Spread,
             OffloadRead = environment.OffloadRead,
-            Cores = environment.Cores,
             FetcherCount = NodeOptionsFactory.Fetchers(core.Config, environment),
             MoveBytesPerSecond = _directories.MoveBytesPerSecond,
             OnStorageError = _directories.HandleError,
@@ -250,6 +249,9 @@ internal sealed class BrokerRole
         return new TopicReplicaOptions(
             TopicConfigs.ToLogOptions(topic, broker),
             int.Parse(
-                ConfigValue.Normalize(TopicConfigs.All[MinInsync], minInsync)!, CultureInfo.InvariantCulture));
+                ConfigValue.Normalize(TopicConfigs.All[MinInsync], minInsync)!, CultureInfo.InvariantCulture))
+        {
+            HasLeaderOnlyAcks = TopicConfigs.HasLeaderOnlyAcks(topic, broker),
+        };
     }
 }

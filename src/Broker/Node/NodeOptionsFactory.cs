@@ -95,7 +95,6 @@ internal static class NodeOptionsFactory
         CheckpointIntervalMs = config.GetLong("replica.high.watermark.checkpoint.interval.ms"),
         RetentionCheckIntervalMs = config.GetLong("log.retention.check.interval.ms"),
         ProducerIdCheckIntervalMs = config.GetLong("producer.id.expiration.check.interval.ms"),
-        FlushCheckIntervalMs = config.GetLong("log.flush.scheduler.interval.ms"),
         FetchMaxBytes = config.GetInt("fetch.max.bytes"),
         HasRackAwareReads = ReplicaSelectorConfig.IsRackAware(config),
         FetchSessionCacheSlots = config.GetInt("max.incremental.fetch.session.cache.slots"),

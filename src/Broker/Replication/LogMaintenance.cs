@@ -7,7 +7,7 @@ using KRaftSharp.Protocol.Scheduling;
 
 namespace KRaftSharp.Broker.Replication;
 
-/// <summary>Periodic maintenance: checkpoints, resume points, retention, flushes and ISR checks.</summary>
+/// <summary>Periodic maintenance: checkpoints, resume points, retention and ISR checks.</summary>
 /// <remarks>Each job runs on the thread of its timer, so one that waits for a disk delays no other.</remarks>
 internal sealed class LogMaintenance : IDisposable
 {
@@ -30,7 +30,6 @@ internal sealed class LogMaintenance : IDisposable
         Every(options.CheckpointIntervalMs, Checkpoint + retry + SaveResumePoints);
         Every(options.RetentionCheckIntervalMs, ApplyRetention + expireCuts);
         Every(options.ProducerIdCheckIntervalMs, ExpireProducers);
-        Every(options.FlushCheckIntervalMs, Flush);
         Every(Math.Max(1, options.ReplicaLagTimeMaxMs / 2), CheckReplicas);
     }
 
@@ -118,16 +117,6 @@ internal sealed class LogMaintenance : IDisposable
     // A producer's age comes from the timestamps of its records. So this job also forgets an active producer that
     // writes old timestamps. For that reason it has its own long interval, and does not run with the retention.
     private void ExpireProducers() => OnEach(log => log.RemoveExpiredProducers(_services.Time.ExpiryClockMs()));
-
-    private void Flush() => OnEach(log =>
-    {
-        // flush.ms counts from the last flush, whatever caused that.
-        if (log.RecoveryPoint < log.LogEndOffset
-            && _services.Time.WallClockMs() - log.LastFlushMs >= log.Options.FlushMs)
-        {
-            log.FlushAsync().AsTask().OwnedBy(_services.OnStorageError);
-        }
-    });
 
     private void OnEach(Action<PartitionLog> action)
     {

@@ -43,7 +43,7 @@ public sealed partial class ReplicaManager
     {
         foreach (Partition partition in partitions)
         {
-            partition.Configure(options.Log, options.MinInsyncReplicas);
+            partition.Configure(options.Log, options.Acks);
         }
     }
 

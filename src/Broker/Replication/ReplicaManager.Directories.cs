@@ -129,11 +129,11 @@ public sealed partial class ReplicaManager
                 now.Leader, now.LeaderEpoch, now.PartitionEpoch, now.Replicas, now.Isr, now.UncountedReplicas);
             if (kept is { Known: { } known } && kept.TopicId == topicId)
             {
-                partition.Resume(known, kept.Pending, assignment, options.MinInsyncReplicas);
+                partition.Resume(known, kept.Pending, assignment, options.Acks);
             }
             else
             {
-                partition.Assign(assignment, options.MinInsyncReplicas);
+                partition.Assign(assignment, options.Acks);
             }
 
             _reporter.OnAssigned(topicId, name.Partition, now);

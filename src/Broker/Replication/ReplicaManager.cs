@@ -83,7 +83,7 @@ public sealed partial class ReplicaManager : IMetadataSubscriber
             Logger = settings.Logger,
             IsrChanges = _isrChanges,
             Fetchers = _fetchers,
-            Flushes = new FlushSlots(settings.Cores, settings.Time, settings.Offload, settings.OnStorageError),
+            Flushes = new FlushSlots(settings.Time, settings.Offload, settings.OnStorageError),
             IsClosed = topicId => _image.Mirrors.Closed(topicId) is not null,
             LogStarts = new LogStartSaver(settings.Logs, settings.OnStorageError),
             SpaceOf = settings.SpaceOf,
@@ -177,7 +177,10 @@ public sealed partial class ReplicaManager : IMetadataSubscriber
         operation.Run();
         if (!operation.IsDone)
         {
-            Deadlines.Add(operation, _services.NowMs + Math.Max(0, timeoutMs));
+            // Kafka never times out a write with acks=1, so some clients send a timeout of 100 ms with it. Such a write
+            // waits until a follower that does not respond has left the ISR.
+            long leastMs = operation.RequiredAcks == 1 ? 2 * Math.Min(Options.ReplicaLagTimeMaxMs, int.MaxValue) : 0;
+            Deadlines.Add(operation, _services.NowMs + Math.Max(leastMs, timeoutMs));
         }
     }
 

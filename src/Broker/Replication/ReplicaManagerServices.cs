@@ -51,9 +51,6 @@ public sealed record ReplicaManagerServices
     /// <summary>Returns the number of fetchers for each leader, given an image.</summary>
     internal Func<MetadataImage, FetcherCount> FetcherCount { get; init; } = static _ => new(1, 1);
 
-    /// <summary>The cores that the process may use.</summary>
-    public int Cores { get; init; } = 1;
-
     /// <summary>Runs work that waits for the disk on another thread. Null in a single-threaded environment.</summary>
     public Action<Action>? Offload { get; init; }
 

@@ -1,3 +1,4 @@
+using KRaftSharp.Broker.Replication.Core;
 using KRaftSharp.Log;
 using KRaftSharp.Quorum.Metadata;
 
@@ -7,6 +8,11 @@ namespace KRaftSharp.Broker.Replication;
 /// <param name="MinInsyncReplicas">min.insync.replicas.</param>
 public sealed record TopicReplicaOptions(LogOptions Log, int MinInsyncReplicas)
 {
+    /// <summary>kraftsharp.acks.leader.only.</summary>
+    public bool HasLeaderOnlyAcks { get; init; }
+
+    internal AckRules Acks => new(MinInsyncReplicas, HasLeaderOnlyAcks);
+
     /// <summary>Turns retention off for a topic that only a mirror or a restore may write. Such a copy takes its log
     /// start from the original. If the original is lost, the copy may have the only records, so it must not delete any
     /// by itself.</summary>

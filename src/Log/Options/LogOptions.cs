@@ -77,7 +77,8 @@ public sealed record LogOptions
     /// <summary>The effective age at which a segment rolls.</summary>
     public long RollMs => IsCompacted && MaxCompactionLagMs > 0 ? Math.Min(MaxCompactionLagMs, SegmentMs) : SegmentMs;
 
-    /// <summary>flush.messages; <see cref="long.MaxValue"/> leaves flushing to the operating system.</summary>
+    /// <summary>flush.messages; <see cref="long.MaxValue"/> leaves flushing to the operating system. That is Kafka's
+    /// default, but a topic's is 1.</summary>
     public long FlushMessages { get; init; } = long.MaxValue;
 
     /// <summary>flush.ms.</summary>

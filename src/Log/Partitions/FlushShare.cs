@@ -3,10 +3,10 @@ using KRaftSharp.Log.Segments;
 namespace KRaftSharp.Log;
 
 /// <summary>One log's part in a flush of many logs. It covers only the records of the active segment.</summary>
-/// <remarks>With flush.messages=1, a write to 100 partitions would need 100 calls of fsync. So the logs of one
+/// <remarks>A write to 100 partitions would need 100 calls of fsync. So the logs of one
 /// directory can share one flush of the file system. A share notes its log's end offset before that flush, and
-/// afterwards moves the recovery point there. A log that needs more than its records on disk, such as a new leader
-/// epoch, flushes alone. See docs/internals/log.md.</remarks>
+/// afterwards moves the recovery point there. A log that needs more than its records on disk, such as the name of
+/// a new file, flushes alone. See docs/internals/log.md.</remarks>
 public sealed class FlushShare
 {
     private readonly LogState _log;
@@ -44,7 +44,7 @@ public sealed class FlushShare
     }
 
     /// <summary>Moves the recovery point after a successful flush. On the owner's strand.</summary>
-    /// <remarks>It stays if the records need more by now, such as the checkpoint of a new leader epoch.</remarks>
+    /// <remarks>It stays if the records need more by now, such as the name of a new segment.</remarks>
     public void Complete()
     {
         if (_endOffset >= 0 && _flusher.NeedsOnlyRecords)

@@ -19,8 +19,10 @@ internal sealed record FlushWork(long EndOffset, int Truncations, bool IsDirecto
 
     public List<(LogSegment Segment, AbortedChanges Changes)>? Aborted { get; private set; }
 
-    public bool HasSmallFiles =>
-        IsDirectoryDirty || Epochs is not null || Snapshot is not null || Indexes is not null || Aborted is not null;
+    public bool HasSmallFiles => IsDirectoryDirty || Indexes is not null || WritesFiles;
+
+    /// <summary>True if the flush can create files, so that the folder must be flushed after them.</summary>
+    public bool WritesFiles => Epochs is not null || Snapshot is not null || Aborted is not null;
 
     public void Take(LogSegment segment, bool withAborted)
     {

@@ -10,7 +10,9 @@ internal sealed class LogFlusher(LogState log)
 {
     private Task _flush = Task.CompletedTask;
     private volatile bool _isClosing;
-    private long _lastFlushMs = log.NowMs();
+
+    // The number of truncations when the epoch file was last brought up to date.
+    private int _truncationsOfEpochs;
 
     /// <summary>True once the last flush has begun, which can be on another thread.</summary>
     public bool IsClosing => _isClosing;
@@ -18,13 +20,17 @@ internal sealed class LogFlusher(LogState log)
     /// <summary>The last flush that was started.</summary>
     public Task Pending => _flush;
 
-    /// <summary>The time at which the last flush ended, or the log was opened. Any thread.</summary>
-    public long LastFlushMs => Volatile.Read(ref _lastFlushMs);
-
     /// <summary>True if a flush of the active segment's file would make all records durable.</summary>
     public bool NeedsOnlyRecords => !log.IsOffline && !log.IsClosed && _flush.IsCompletedSuccessfully
-        && !log.Segments.IsDirectoryDirty && !log.Epochs.HasChanges
+        && !log.Segments.IsDirectoryDirty && (!log.Epochs.HasChanges || CanEpochsWait)
         && log.Recovery.Point >= log.Segments.Active.BaseOffset;
+
+    /// <summary>True if the epoch file may lack the new epochs until the next resume point.</summary>
+    /// <remarks>A recovery reads the active segment from its last resume point, and takes the epochs from the batches.
+    /// It does not read earlier segments, so the recovery point passes a roll only with the file. After a truncation,
+    /// the file can list epochs that the log no longer has.</remarks>
+    private bool CanEpochsWait =>
+        log.Recovery.Point >= log.Segments.Active.BaseOffset && log.Recovery.Truncations == _truncationsOfEpochs;
 
     public ValueTask FlushAsync(bool recordsOnly)
     {
@@ -34,7 +40,8 @@ internal sealed class LogFlusher(LogState log)
 
     /// <summary>Starts a flush up to the current log end. Returns null if everything is flushed.</summary>
     /// <remarks>A failure also takes the log offline, so the task need not be awaited.</remarks>
-    /// <param name="recordsOnly">True to skip the active segment's transaction index, which recovery rebuilds.</param>
+    /// <param name="recordsOnly">True to skip what recovery rebuilds: the active segment's transaction index, and its
+    /// leader epochs.</param>
     public Task? Start(bool recordsOnly = false, TakenSnapshot? snapshot = null)
     {
         // At a shutdown, the closing thread flushes too.
@@ -123,10 +130,12 @@ internal sealed class LogFlusher(LogState log)
 
     private Task? StartLocked(bool recordsOnly, TakenSnapshot? snapshot)
     {
+        bool skipsEpochs = recordsOnly && !log.IsClosed && CanEpochsWait;
+        _truncationsOfEpochs = log.Recovery.Truncations;
         FlushWork work = new(
             log.EndOffset, log.Recovery.Truncations, log.Segments.IsDirectoryDirty, log.IsIdentityDirty)
         {
-            Epochs = log.Epochs.TakeChanges(),
+            Epochs = skipsEpochs ? null : log.Epochs.TakeChanges(),
             Snapshot = snapshot,
         };
 
@@ -158,7 +167,7 @@ internal sealed class LogFlusher(LogState log)
             }
 
             long start = log.OpenOptions.Time.GetTimestamp();
-            await FlushFilesAsync(work.Segments);
+            await (work.IsDirectoryDirty ? FlushWithNamesAsync(work) : FlushFilesAsync(work.Segments));
             if (work.HasSmallFiles)
             {
                 // Without a dirty segment, this is still the thread of the append.
@@ -200,16 +209,36 @@ internal sealed class LogFlusher(LogState log)
 
         if (work.IsDirectoryDirty && !log.IsClosed)
         {
-            SyncNames(log.Directory, work.IsIdentityDirty);
+            if (work.WritesFiles)
+            {
+                log.OpenOptions.Storage.SyncDirectory(log.Directory);
+            }
+
             log.Segments.WriteManifestIfDue();
         }
     });
 
-    public void RecordFlush(long start)
+    /// <summary>Flushes the records and the names that lead to them side by side. In a row, the first record of a log
+    /// would wait for four flushes. No order is needed, because the operating system may write them in any order too.
+    /// </summary>
+    private Task FlushWithNamesAsync(FlushWork work)
     {
-        Volatile.Write(ref _lastFlushMs, log.NowMs());
-        log.OpenOptions.Flushed?.Invoke(log.OpenOptions.Time.GetElapsedTime(start));
+        List<Task> flushes = [FlushFilesAsync(work.Segments)];
+        foreach (Action flush in NameFlushes(withFolder: !work.WritesFiles, work.IsIdentityDirty))
+        {
+            flushes.Add(log.OpenOptions.Storage.RunFlushesAsync(() =>
+            {
+                if (!log.IsClosed)
+                {
+                    flush();
+                }
+            }));
+        }
+
+        return Task.WhenAll(flushes);
     }
+
+    public void RecordFlush(long start) => log.OpenOptions.Flushed?.Invoke(log.OpenOptions.Time.GetElapsedTime(start));
 
     /// <summary>Flushes the files in parallel. Usually there is only one.</summary>
     private static Task FlushFilesAsync(List<LogSegment>? segments) => segments switch
@@ -223,24 +252,34 @@ internal sealed class LogFlusher(LogState log)
     {
         if (log.Segments.IsDirectoryDirty)
         {
-            SyncNames(log.Directory, withIdentity: true); // a flush in progress may not have reached it
+            // A flush in progress may not have reached the identity.
+            foreach (Action flush in NameFlushes(withFolder: true, withIdentity: true))
+            {
+                flush();
+            }
+
             log.Segments.IsDirectoryDirty = false;
         }
     }
 
-    /// <param name="withIdentity">True to flush also partition.metadata and the parent directory.</param>
-    private void SyncNames(string directory, bool withIdentity)
+    /// <param name="withIdentity">True to flush partition.metadata and the parent directory.</param>
+    private IEnumerable<Action> NameFlushes(bool withFolder, bool withIdentity)
     {
+        IStorage storage = log.OpenOptions.Storage;
         if (withIdentity)
         {
-            log.OpenOptions.Storage.FlushIfPresent(SegmentFiles.Path(directory, SegmentFiles.PartitionMetadata));
+            yield return () => storage.FlushIfPresent(SegmentFiles.Path(log.Directory, SegmentFiles.PartitionMetadata));
         }
 
-        log.OpenOptions.Storage.SyncDirectory(directory);
-        int slash = directory.LastIndexOf('/');
-        if (withIdentity && slash > 0)
+        if (withFolder)
         {
-            log.OpenOptions.Storage.SyncDirectory(directory[..slash]);
+            yield return () => storage.SyncDirectory(log.Directory);
+        }
+
+        if (withIdentity && log.Directory.LastIndexOf('/') is > 0 and int slash)
+        {
+            string parent = log.Directory[..slash];
+            yield return () => storage.SyncDirectory(parent);
         }
     }
 }

@@ -323,6 +323,12 @@ internal sealed class LogLoader(LogOpenOptions openOptions)
     private bool ScanRest(LogSegment segment, long limitOffset, bool isUnflushed, long indexedOffset = -1)
     {
         long length = segment.File.Length;
+        if (isUnflushed)
+        {
+            // If a flush has failed, the page cache has records that the disk lacks, and no later flush writes them.
+            segment.File.DropCache(segment.SizeBytes);
+        }
+
         using BatchScanner scanner = new(
             segment.File, segment.SizeBytes, Math.Min(length, int.MaxValue), checksCrc: true);
         long first = segment.NextOffset;

@@ -157,9 +157,6 @@ public sealed class PartitionLog : IDisposable
     /// <summary>A snapshot of the segments, in order; the last is the active one. Any thread.</summary>
     internal LogSegment[] Segments => _state.Segments.All;
 
-    /// <summary>The time at which the last flush ended, or the log was opened.</summary>
-    public long LastFlushMs => _flusher.LastFlushMs;
-
     /// <inheritdoc cref="RetentionClaim.Listing"/>
     public Task PendingRetention => _retention.Claim?.Listing ?? Task.CompletedTask;
 

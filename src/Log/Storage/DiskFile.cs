@@ -146,9 +146,15 @@ internal sealed class DiskFile : IStorageFile, IOsFile
         }
     }
 
-    // Flushes on the thread pool. With flush.messages=1, dedicated threads would save only 4 % of the CPU time, and
-    // fdatasync or fallocate nothing.
-    public ValueTask FlushAsync() => new(Task.Run(Flush));
+    public ValueTask FlushAsync() => new(FlushThreads.Run(Flush));
+
+    public void DropCache(long position) => Use(
+        static (handle, position) =>
+        {
+            UncachedReads.Drop(handle, position);
+            return 0;
+        },
+        position);
 
     /// <exception cref="StorageException">It was closed and cannot be opened again.</exception>
     public SafeFileHandle Hold()

@@ -221,12 +221,12 @@ public sealed class DiskStorage : IStorage
         }
     }
 
-    public Task RunFlushesAsync(Action flushes) => Task.Run(flushes);
+    public Task RunFlushesAsync(Action flushes) => FlushThreads.Run(flushes);
 
     public ValueTask<bool> TryFlushTogetherAsync(IReadOnlyList<IStorageFile> files) =>
         SharedSync.IsSupported && files.Select(FileWrapper.OsFileOf).OfType<DiskFile>().ToList() is var own
         && own.Count == files.Count
-            ? new(Task.Run(() => SharedSync.TryFlush(own)))
+            ? new(FlushThreads.Run(() => SharedSync.TryFlush(own)))
             : new(false);
 
     public IDisposable LockDirectory(string directory) =>

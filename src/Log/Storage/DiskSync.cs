@@ -15,16 +15,19 @@ internal static partial class DiskSync
 
     public static void Flush(SafeFileHandle file)
     {
-        if (!OperatingSystem.IsWindows())
+        if (OperatingSystem.IsLinux())
         {
-            Sync(file);
+            Sync(file, DataSync); // covers the bytes and the size, but not the time of the last write
+            return;
         }
 
-        if (!OperatingSystem.IsLinux())
+        if (!OperatingSystem.IsWindows())
         {
-            // FlushFileBuffers on Windows; F_FULLFSYNC on macOS, where fsync leaves data in the drive's cache.
-            RandomAccess.FlushToDisk(file);
+            Sync(file, FileSync);
         }
+
+        // FlushFileBuffers on Windows; F_FULLFSYNC on macOS, where fsync leaves data in the drive's cache.
+        RandomAccess.FlushToDisk(file);
     }
 
     /// <summary>Throws for a failed write-back, as fsync would, but writes nothing. Only for Linux.</summary>
@@ -45,12 +48,12 @@ internal static partial class DiskSync
 
         int descriptor = Open(directory, ReadOnly);
         using SafeFileHandle handle = descriptor < 0 ? throw LastError() : new(descriptor, ownsHandle: true);
-        Sync(handle);
+        Sync(handle, FileSync);
     }
 
-    private static void Sync(SafeFileHandle handle)
+    private static void Sync(SafeFileHandle handle, Func<SafeFileHandle, int> call)
     {
-        while (FileSync(handle) != 0)
+        while (call(handle) != 0)
         {
             if (Marshal.GetLastPInvokeError() != Interrupted)
             {
@@ -72,6 +75,9 @@ internal static partial class DiskSync
     [LibraryImport("libc", EntryPoint = "fsync", SetLastError = true)]
     private static partial int FileSync(SafeFileHandle handle);
 
+    [LibraryImport("libc", EntryPoint = "fdatasync", SetLastError = true)]
+    private static partial int DataSync(SafeFileHandle handle);
+
     [LibraryImport("libc", EntryPoint = "sync_file_range", SetLastError = true)]
-    private static partial int SyncRange(SafeFileHandle handle, long position, long length, int flags);
+    public static partial int SyncRange(SafeFileHandle handle, long position, long length, int flags);
 }

@@ -96,7 +96,7 @@ public interface IStorage
     /// survives a process crash but not a power loss.</param>
     void WriteAtomically(string path, ReadOnlySpan<byte> bytes, bool isDurable = true);
 
-    /// <summary>Runs blocking calls, such as flushes. A real disk runs them on a thread of the pool, and a storage that
+    /// <summary>Runs blocking calls, such as flushes. A real disk runs them on another thread, and a storage that
     /// cannot block runs them at once.</summary>
     Task RunFlushesAsync(Action flushes)
     {

@@ -13,6 +13,10 @@ internal static unsafe partial class UncachedReads
     private const int WouldBlock = 11;
     private const int AdviseRandom = 1;
     private const int AdviseDontNeed = 4;
+    private const int WriteAndWait = 7;
+
+    // The cache has runs of pages up to this size, and drops a run only as a whole.
+    private const long LargestFolio = 2 << 20;
 
     private static readonly bool IsSupported = OperatingSystem.IsLinux() && Environment.Is64BitProcess
         && NativeLibrary.TryGetExport(NativeLibrary.GetMainProgramHandle(), "preadv2", out _);
@@ -35,6 +39,18 @@ internal static unsafe partial class UncachedReads
         }
 
         return done + file.Read(target[done..], position + done);
+    }
+
+    /// <summary>Removes a file from the page cache, from a position on.</summary>
+    public static void Drop(SafeFileHandle file, long position)
+    {
+        if (IsSupported)
+        {
+            // Only pages that are written can be dropped. If that fails, the next read shows what is missing.
+            long start = position / LargestFolio * LargestFolio;
+            _ = DiskSync.SyncRange(file, start, 0, WriteAndWait);
+            _ = Advise(file, start, 0, AdviseDontNeed);
+        }
     }
 
     /// <summary>Tests if a byte is known to be missing from the page cache.</summary>

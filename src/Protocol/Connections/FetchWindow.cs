@@ -17,29 +17,34 @@ public sealed class FetchWindow
     private const int SlowMs = 2000;
 
     private long _sentMs;
+    private (int Asked, long Received)? _last;
 
     public int Bytes { get; private set; } = MinBytes;
 
-    public void OnSent(long nowMs) => _sentMs = nowMs;
+    public void OnSent(long nowMs) => (_sentMs, _last) = (nowMs, null);
 
     /// <param name="response">Null if the request has failed.</param>
     public void OnEnded(FetchResponse? response, long nowMs)
     {
-        long elapsedMs = nowMs - _sentMs;
-        long received = response is null ? 0 : RecordBytesOf(response);
-        if (response is null || elapsedMs > 2 * SlowMs)
-        {
-            Bytes = MinBytes;
-        }
-        else if (elapsedMs <= NearMs + (received / NearBytesPerMs))
-        {
-            Bytes = Math.Max(MinBytes, Bytes / 2);
-        }
-        else if (elapsedMs < SlowMs && received > Bytes / 2)
-        {
-            Bytes = Math.Min(MaxBytes, Bytes * 2);
-        }
+        _last = response is null ? null : (Bytes, RecordBytesOf(response));
+        Bytes = _last is var (asked, received) ? NextBytes(asked, received, nowMs - _sentMs) : MinBytes;
     }
+
+    /// <summary>Counts the flush of the last response as a part of its round trip, because the next request waits for
+    /// both.</summary>
+    public void OnStored(long nowMs)
+    {
+        Bytes = _last is var (asked, received) ? NextBytes(asked, received, nowMs - _sentMs) : Bytes;
+        _last = null;
+    }
+
+    private static int NextBytes(int asked, long received, long elapsedMs) => elapsedMs switch
+    {
+        > 2 * SlowMs => MinBytes,
+        _ when elapsedMs <= NearMs + (received / NearBytesPerMs) => Math.Max(MinBytes, asked / 2),
+        < SlowMs when received > asked / 2 => Math.Min(MaxBytes, asked * 2),
+        _ => asked,
+    };
 
     private static long RecordBytesOf(FetchResponse response)
     {

@@ -371,16 +371,17 @@ internal static class BrokerConfigTable
             "Time after which a broker stops if it cannot report a failed log directory to the controller."),
         new("log.dirs", ConfigType.List, null, new ConfigValidator.UniqueList(false, true),
             "The directories that hold the logs."),
-        new("log.flush.interval.messages", ConfigType.Long, "9223372036854775807", new ConfigValidator.Range(1, null),
-            "Number of records after which a log is flushed.")
+        new("log.flush.interval.messages", ConfigType.Long, "1", new ConfigValidator.Range(1, null),
+            "Number of records after which a log is flushed. With 1, each record is on disk before it is "
+            + "acknowledged. Kafka's default, 9223372036854775807, turns this off, and the CLI accepts never for it.")
         { UpdateMode = UpdateMode.ClusterWide },
         new("log.flush.interval.ms", ConfigType.Long, null, null,
-            "Time after which a log is flushed.")
+            "Maximum time that a record stays unflushed, if log.flush.interval.messages is above 1.")
         { UpdateMode = UpdateMode.ClusterWide },
         new("log.flush.offset.checkpoint.interval.ms", ConfigType.Int, "60000", new ConfigValidator.Range(0, null),
             "Interval between checkpoints of the recovery points."),
         new("log.flush.scheduler.interval.ms", ConfigType.Long, "9223372036854775807", null,
-            "Interval between checks for logs that need a flush."),
+            "The default of log.flush.interval.ms."),
         new("log.flush.start.offset.checkpoint.interval.ms", ConfigType.Int, "60000",
             new ConfigValidator.Range(0, null),
             "Interval between checkpoints of the log start offsets."),

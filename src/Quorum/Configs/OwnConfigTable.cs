@@ -46,6 +46,9 @@ internal static class OwnConfigTable
         new(OwnConfigs.SilenceTimeout, ConfigType.Int, "1000", new ConfigValidator.Range(0, null),
             "The time after which a node that a majority of the controllers no longer hears is replaced. Disabled by "
             + "0, and by setting broker.session.timeout.ms or controller.quorum.fetch.timeout.ms. The minimum is 200."),
+        new(OwnConfigs.LeaderOnlyAcks, ConfigType.Boolean, "false", null,
+            "Acknowledges a write with acks=1 without waiting for the in-sync followers, as Kafka does. A change of "
+            + "the leader can then lose acknowledged records."),
         new(OwnConfigs.MaxClockSkew, ConfigType.Int, "300000", new ConfigValidator.Range(0, null),
             "The difference from the clocks of most nodes above which this node deletes nothing by age. With 0, it "
             + "trusts its clock, and the other nodes do not count it."),

@@ -24,6 +24,7 @@ public static class OwnConfigs
     public const string AuthenticationMaxPending = "kraftsharp.authentication.max.pending";
     public const string MaxBrokerPartitions = "kraftsharp.max.broker.partitions";
     public const string SilenceTimeout = "kraftsharp.silence.timeout.ms";
+    public const string LeaderOnlyAcks = "kraftsharp.acks.leader.only";
     public const string MaxClockSkew = "kraftsharp.clock.max.skew.ms";
     public const string CertificateWarning = "kraftsharp.certificate.warning.ms";
     public const string DiskReserve = "kraftsharp.disk.reserve.bytes";

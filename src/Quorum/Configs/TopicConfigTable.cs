@@ -17,10 +17,9 @@ internal static class TopicConfigTable
         new("errors.deadletterqueue.group.enable", ConfigType.Boolean, "false", null,
             "Allows share groups to use this topic as a dead letter queue."),
         BrokerConfigs.Inherit("file.delete.delay.ms", "log.segment.delete.delay.ms"),
-        BrokerConfigs.Inherit("flush.messages", "log.flush.interval.messages",
-            "Number of records after which the log is flushed. Prefer replication for durability."),
+        BrokerConfigs.Inherit("flush.messages", "log.flush.interval.messages"),
         new("flush.ms", ConfigType.Long, "9223372036854775807", new ConfigValidator.Range(0, null),
-            "Time after which the log is flushed.")
+            "Maximum time that a record stays unflushed, if flush.messages is above 1.")
         { Synonyms = [new("log.flush.interval.ms"), new("log.flush.scheduler.interval.ms")] },
         new("follower.replication.throttled.replicas", ConfigType.List, "", new ConfigValidator.ThrottledReplicas(),
             "Replicas throttled on the follower side, as partition:broker pairs, or * for all."),
@@ -30,6 +29,11 @@ internal static class TopicConfigTable
             "Segment size for tests, which may be smaller than segment.bytes allows.")
         { IsInternal = true },
         // Hidden unless it is set, so that other topics are described as by Kafka.
+        OwnConfigs.All[OwnConfigs.LeaderOnlyAcks] with
+        {
+            IsInternal = true,
+            Synonyms = [new(OwnConfigs.LeaderOnlyAcks)],
+        },
         new(TopicConfigs.DeletionProtection, ConfigType.Boolean, "false", null,
             "Makes the controller reject the deletion of this topic.")
         { IsInternal = true },

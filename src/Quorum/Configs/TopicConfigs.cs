@@ -20,6 +20,16 @@ public static class TopicConfigs
     public static bool IsProtected(IReadOnlyDictionary<string, string> configs) =>
         ConfigValue.Normalize(All[DeletionProtection], configs.GetValueOrDefault(DeletionProtection)) == "true";
 
+    /// <inheritdoc cref="ToLogOptions(IReadOnlyDictionary{string, string}, IReadOnlyDictionary{string, string})"
+    /// path="/param"/>
+    public static bool HasLeaderOnlyAcks(
+        IReadOnlyDictionary<string, string> overrides, IReadOnlyDictionary<string, string> brokerConfigs)
+    {
+        const string Name = OwnConfigs.LeaderOnlyAcks;
+        string? value = overrides.GetValueOrDefault(Name) ?? brokerConfigs.GetValueOrDefault(Name);
+        return ConfigValue.Normalize(All[Name], value) == "true";
+    }
+
     /// <summary>Builds log options from topic configs, with broker configs as defaults.</summary>
     /// <param name="overrides">The topic's configs.</param>
     /// <param name="brokerConfigs">The broker configs that are set, under their broker keys.</param>

@@ -49,6 +49,8 @@ internal static class NodeSetup
             ["share.coordinator.state.topic.replication.factor"] = replicas,
             ["share.coordinator.state.topic.min.isr"] = inSync,
             ["share.coordinator.state.topic.num.partitions"] = "1",
+            // The data is thrown away after the test, so no write waits for the disk.
+            ["log.flush.interval.messages"] = long.MaxValue.ToString(CultureInfo.InvariantCulture),
             // Groups start without waiting for more members.
             ["group.initial.rebalance.delay.ms"] = "0",
             ["group.min.session.timeout.ms"] = "100",

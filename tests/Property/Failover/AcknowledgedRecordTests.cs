@@ -3,9 +3,10 @@ using KRaftSharp.Tests.Property.Simulation.Cluster;
 
 namespace KRaftSharp.Tests.Property.Failover;
 
-/// <summary>Producers write with acks=all to partitions with three replicas and min.insync.replicas=2, while nodes
-/// crash, lose power and are cut off. When the faults have ended, each acknowledgement that a producer received is
-/// compared with the logs.</summary>
+/// <summary>Producers write with acks=all and acks=1 to partitions with three replicas and min.insync.replicas=2, while
+/// any nodes crash, lose power and are cut off. When the faults have ended, each acknowledgement that a producer
+/// received is compared with the logs. Only a record with acks=1 that a leader accepted below the minimum is exempt.
+/// </summary>
 [Trait("Category", "Slow")]
 [Trait("Category", "Smoke")]
 public sealed class AcknowledgedRecordTests
@@ -13,8 +14,7 @@ public sealed class AcknowledgedRecordTests
     [Fact]
     public void Records_GeneratedSchedules_AreNotLostReorderedOrDuplicated() => new FailoverProperty
     {
-        Promise = "No record acknowledged with acks=all is lost or reordered, and an idempotent producer's record is "
-            + "stored once.",
+        Promise = "No acknowledged record is lost or reordered, and an idempotent producer's record is stored once.",
         Workload = new ClusterSimulation(),
         Checks =
         [

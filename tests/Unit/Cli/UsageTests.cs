@@ -15,7 +15,7 @@ public sealed class UsageTests
     [InlineData("kraftsharp: unknown command 'topic'; did you mean topics", "topic", "list")]
     [InlineData("kraftsharp: unknown command 'kafka-streams-groups'; 'kraftsharp groups'", "kafka-streams-groups")]
     [InlineData("kraftsharp topics list: unknown option '--nope'", "topics", "list", "--nope")]
-    [InlineData("kraftsharp topics create: Required argument missing", "topics", "create")]
+    [InlineData("kraftsharp topics create: Required argument 'topic' missing", "topics", "create")]
     [InlineData(
         "kraftsharp configs describe: Argument 'topics' not recognized. Must be one of: 'topic' 'broker'",
         "configs", "describe", "topics", "a")]

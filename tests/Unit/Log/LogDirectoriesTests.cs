@@ -310,17 +310,6 @@ public sealed class LogDirectoriesTests : IDisposable
     }
 
     [Fact]
-    public async Task LastFlush_IsNoted()
-    {
-        using PartitionLog log = _fixture.Open();
-        long openedMs = log.LastFlushMs;
-        log.AppendAsLeader(_fixture.Batch(), 0);
-        _fixture.Clock.Advance(100);
-        await log.FlushAsync();
-        Assert.Equal(openedMs + 100, log.LastFlushMs);
-    }
-
-    [Fact]
     public void MaxDecompressedBytes_RefusesALargerRecordOfACompressedBatch()
     {
         _fixture.Options = LogOptions.Default with { MaxDecompressedBytes = 500 };

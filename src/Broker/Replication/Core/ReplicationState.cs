@@ -15,6 +15,7 @@ namespace KRaftSharp.Broker.Replication.Core;
 /// ISR is pending, the high watermark waits for the larger of the old and the new set, because the controller may have
 /// committed either. It also waits for a caught-up replica that is about to join, which otherwise might never reach a
 /// moving high watermark.</para>
+/// <para>A write with acks=1 waits for the same replicas, but not for the minimum (<see cref="ReplicatedEnd"/>).</para>
 /// <para>The class uses no clock, file or lock, and follows KIP-392, 497, 841, 903 and 966. See
 /// src/Broker/Replication/README.md.</para>
 /// </remarks>
@@ -44,11 +45,14 @@ internal sealed class ReplicationState(int localId, long lagTimeMaxMs, IReplicaE
 
     public long HighWatermark { get; private set; }
 
+    /// <summary>The offset below which all in-sync replicas have the records. It equals the high watermark, except that
+    /// it also moves while the ISR is smaller than min.insync.replicas. Valid only on the leader.</summary>
+    public long ReplicatedEnd { get; private set; }
+
     /// <summary>The offset from which the local records wait for a flush, and must not be acknowledged.</summary>
     public long FlushLimit { get; set; } = long.MaxValue;
 
-    /// <summary>min.insync.replicas as configured; see <see cref="EffectiveMinIsr"/>.</summary>
-    public int MinIsr { get; set; } = 1;
+    public AckRules Rules { get; set; } = new(MinIsr: 1);
 
     public IReadOnlyList<int> Replicas => _replicas;
 
@@ -68,10 +72,13 @@ internal sealed class ReplicationState(int localId, long lagTimeMaxMs, IReplicaE
     public PartitionAssignment Known => new(LeaderId, LeaderEpoch, PartitionEpoch, _replicas, _isr, _uncountedReplicas);
 
     /// <summary>The number of in-sync replicas that a commit needs.</summary>
-    public int EffectiveMinIsr => IsrRules.MinIsr(MinIsr, _replicas.Length, _uncountedReplicas);
+    public int EffectiveMinIsr => IsrRules.MinIsr(Rules.MinIsr, _replicas.Length, _uncountedReplicas);
 
     /// <summary>The offset up to which appends with acks=all may be acknowledged.</summary>
     public long AcknowledgedEnd => HighWatermark;
+
+    /// <summary>The offset up to which appends with acks=1 may be acknowledged.</summary>
+    public long AcksOneEnd => Rules.IsLeaderOnly ? FlushLimit : ReplicatedEnd;
 
     /// <summary>The error code for an acks=all append that the high watermark has passed. It is an error if the maximal
     /// ISR (KIP-497) has become smaller than min.insync.replicas since the write.</summary>
@@ -103,6 +110,7 @@ internal sealed class ReplicationState(int localId, long lagTimeMaxMs, IReplicaE
             EpochStartOffset = logEndOffset;
             LogEndOffset = logEndOffset;
             HighWatermark = wasLeader ? HighWatermark : highWatermark;
+            ReplicatedEnd = HighWatermark;
             foreach (ReplicaProgress replica in _others)
             {
                 replica.Reset(nowMs, logEndOffset, !wasLeader, Array.IndexOf(_isr, replica.Id) >= 0);
@@ -205,8 +213,8 @@ internal sealed class ReplicationState(int localId, long lagTimeMaxMs, IReplicaE
         return low;
     }
 
-    /// <summary>Proposes adding a replica that has reached the high watermark and the epoch start offset. Returns the
-    /// proposal to send, or null.</summary>
+    /// <summary>Proposes adding a replica that has all acknowledged records, and has reached the epoch start offset.
+    /// Returns the proposal to send, or null.</summary>
     public IsrProposal? ProposeExpansion(int replicaId)
     {
         if (Role != PartitionRole.Leader || Pending is not null || Array.IndexOf(_isr, replicaId) >= 0
@@ -291,10 +299,11 @@ internal sealed class ReplicationState(int localId, long lagTimeMaxMs, IReplicaE
         }
     }
 
-    /// <summary>Recomputes the high watermark. Returns true if it advanced.</summary>
+    /// <summary>Recomputes the high watermark and <see cref="ReplicatedEnd"/>. Returns true if the high watermark
+    /// advanced.</summary>
     public bool AdvanceHighWatermark(long nowMs)
     {
-        if (Role != PartitionRole.Leader || IsUnderMinIsr)
+        if (Role != PartitionRole.Leader)
         {
             return false;
         }
@@ -308,7 +317,8 @@ internal sealed class ReplicationState(int localId, long lagTimeMaxMs, IReplicaE
             }
         }
 
-        if (candidate <= HighWatermark)
+        ReplicatedEnd = Math.Max(ReplicatedEnd, candidate);
+        if (candidate <= HighWatermark || IsUnderMinIsr)
         {
             return false;
         }
@@ -334,8 +344,10 @@ internal sealed class ReplicationState(int localId, long lagTimeMaxMs, IReplicaE
         }
     }
 
+    // An in-sync replica can become the leader, so it also needs what was acknowledged with acks=1 while the high
+    // watermark stood still.
     private bool LacksCommitted(ReplicaProgress replica) =>
-        replica.LogEndOffset < HighWatermark || replica.LogEndOffset < EpochStartOffset;
+        replica.LogEndOffset < ReplicatedEnd || replica.LogEndOffset < EpochStartOffset;
 
     private bool LimitsHighWatermark(ReplicaProgress replica, long nowMs) =>
         Array.IndexOf(_maximalIsr, replica.Id) >= 0

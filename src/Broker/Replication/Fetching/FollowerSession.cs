@@ -45,7 +45,7 @@ internal sealed class FollowerSession : FetchSessionState
             // A replica that has stopped fetching is removed from this fetcher by a message that may still be queued.
             // Pause it now: one more fetch could put it back into the ISR that it has just left.
             partition.IsPaused |= !partition.Partition.Fitness.IsFetching;
-            if (partition.IsRemoved || partition.IsPaused)
+            if (partition.IsLeftOut)
             {
                 Forget(partition);
                 continue;
@@ -92,8 +92,7 @@ internal sealed class FollowerSession : FetchSessionState
     {
         HashSet<(Uuid, int)> wanted =
         [
-            .. listed.Where(partition => !partition.IsRemoved && !partition.IsPaused)
-                .Select(partition => partition.Key),
+            .. listed.Where(partition => !partition.IsLeftOut).Select(partition => partition.Key),
         ];
         AddForgotten(
             request, from key in _forgotten where !IsFull && !wanted.Contains(key) select ("", key.TopicId, key.Index));

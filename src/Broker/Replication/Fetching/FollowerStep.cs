@@ -151,6 +151,16 @@ internal sealed class FollowerStep(
         fetched.Partition.RecordEvent("truncated", truncatedFrom: end);
     }
 
+    private void OnCopied(PartitionLog log, int bytes)
+    {
+        fetched.Partition.Traffic.Replicated(bytes);
+        fetched.UnflushedBytes = bytes + (log.RecoveryPoint >= fetched.SentOffset ? 0 : fetched.UnflushedBytes);
+        if (!log.IsFlushDue || !fetched.MaySkipFlush)
+        {
+            fetched.Partition.FlushIfDue(round.Wakes);
+        }
+    }
+
     private void Append(PartitionLog log, ReplicationState state)
     {
         ReplicaRemovals removals = fetched.Partition.Removals;
@@ -179,7 +189,7 @@ internal sealed class FollowerStep(
                 return;
             }
 
-            fetched.Partition.Traffic.Replicated(records.Length);
+            OnCopied(log, records.Length);
         }
 
         long high = Math.Min(data.HighWatermark, log.LogEndOffset);

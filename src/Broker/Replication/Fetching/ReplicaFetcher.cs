@@ -11,8 +11,8 @@ namespace KRaftSharp.Broker.Replication.Fetching;
 /// <remarks>
 /// <para>One request is in flight at a time. It names the log end of each partition, and the leader holds it until
 /// there are records. A <see cref="FetchRound"/> appends them, and the next request leaves at once. That request is
-/// also the acknowledgement: a fetch from offset 10 tells the leader that this replica has everything below 10. So with
-/// flush.messages, the logs are flushed before it is sent.</para>
+/// also the acknowledgement: a fetch from offset 10 tells the leader that this replica has everything below 10. So the
+/// logs are flushed before it is sent (<see cref="FlushWait"/>).</para>
 /// <para>An error of one partition pauses only that partition. The leader remembers the partitions in a
 /// <see cref="FollowerSession"/>, so a request lists only those that have changed. All state belongs to the fetcher's
 /// strand. See src/Broker/Replication/README.md.</para>
@@ -32,6 +32,7 @@ internal sealed class ReplicaFetcher : IDisposable
     private readonly FollowerSession _session = new();
     private readonly FetchWindow _window = new();
     private readonly FetchFailures _failures;
+    private readonly FlushWait _flushes;
     private readonly LeaderLoad _load;
     private readonly IFetchPace _pace;
     private readonly ITimer _retry;
@@ -58,6 +59,7 @@ internal sealed class ReplicaFetcher : IDisposable
         _services = services;
         _strand = new Strand { OnFatalError = services.OnStorageError };
         _failures = new FetchFailures(services.Conditions, leaderId, () => _isDisposed);
+        _flushes = new FlushWait(_strand, services.Time, OnFlushesEnded, OnFlushed);
         _postResponse = response => _strand.Post(
             static (fetcher, response) => ((ReplicaFetcher)fetcher!).OnResponse((RpcResult)response!), this, response);
         _postRoundEnd = round => _strand.Post(
@@ -199,7 +201,8 @@ internal sealed class ReplicaFetcher : IDisposable
         PauseThrottled();
         if (_listed.Exists(NeedsFlush))
         {
-            FlushListed();
+            _isBusy = true;
+            _flushes.Begin(_listed.FindAll(NeedsFlush));
             return;
         }
 
@@ -223,7 +226,7 @@ internal sealed class ReplicaFetcher : IDisposable
                 ReplicaId = options.BrokerId,
                 ReplicaEpoch = brokerEpoch,
             },
-            MaxWaitMs = options.ReplicaFetchWaitMaxMs,
+            MaxWaitMs = Math.Min(options.ReplicaFetchWaitMaxMs, _flushes.MaxPollMs),
             MinBytes = options.ReplicaFetchMinBytes,
             MaxBytes = options.ReplicaFetchResponseMaxBytes,
         };
@@ -245,26 +248,23 @@ internal sealed class ReplicaFetcher : IDisposable
     }
 
     private static bool NeedsFlush(FetchedPartition fetched) =>
-        fetched is { IsRemoved: false, IsPaused: false, Partition.Log.IsFlushDue: true };
+        fetched is { IsLeftOut: false, MaySkipFlush: false, Partition.Log.IsFlushDue: true };
 
-    /// <summary>Flushes logs in parallel before the next request, whose offsets acknowledge their records.</summary>
-    private void FlushListed()
+    private void OnFlushed(FetchedPartition fetched, bool isFlushed)
     {
-        _isBusy = true;
-        List<FetchedPartition> due = _listed.FindAll(NeedsFlush);
-        int pending = due.Count;
-        due.ForEach(fetched => fetched.Partition.Flush(isFlushed => _strand.Post(() =>
+        if (!isFlushed && !_isClosed && !fetched.IsRemoved)
         {
-            if (!isFlushed && !_isClosed && !fetched.IsRemoved)
-            {
-                PauseAfterError(fetched, ErrorCode.KafkaStorageError);
-            }
+            PauseAfterError(fetched, ErrorCode.KafkaStorageError);
+        }
 
-            if (--pending == 0)
-            {
-                ContinueFetching(isImmediate: true);
-            }
-        })));
+        List(fetched);
+        Pump();
+    }
+
+    private void OnFlushesEnded()
+    {
+        _window.OnStored(_services.Time.MonotonicMs());
+        ContinueFetching(isImmediate: true);
     }
 
     /// <summary>True for a throttled partition that is not caught up while the rate is exceeded (KIP-73).</summary>

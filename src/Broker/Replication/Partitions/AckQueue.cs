@@ -5,8 +5,8 @@ namespace KRaftSharp.Broker.Replication.Partitions;
 
 /// <summary>The appends of one partition that are written and wait for their acknowledgement, ordered by offset. Owned
 /// by the partition's strand.</summary>
-/// <remarks>An append of the offsets 5 to 7 with acks=all is released when the high watermark reaches 8. With
-/// flush.messages, a second queue holds the appends with acks=1 until the leader has flushed them.</remarks>
+/// <remarks>An append of the offsets 5 to 7 with acks=all is released when the high watermark reaches 8.
+/// </remarks>
 internal sealed class AckQueue
 {
     private readonly List<PartitionAppend> _waiting = [];
@@ -49,11 +49,6 @@ internal sealed class AckQueue
     /// <summary>Times out an append, which need not be in the queue.</summary>
     public void Expire(PartitionAppend append)
     {
-        if (append is { Operation.RequiredAcks: 1, RequiredOffset: > 0 })
-        {
-            return; // As in Kafka, the timeout does not limit the leader's flush.
-        }
-
         using WakeScope wakes = WakeList.Open();
         append.Operation.CompleteAppend(append, ErrorCode.RequestTimedOut, wakes);
         RemoveCompleted();

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using KRaftSharp.Broker.Replication.Core;
 using KRaftSharp.Broker.Replication.Waiting;
 using KRaftSharp.Log;
 using KRaftSharp.Log.Producers;
@@ -73,40 +72,23 @@ internal sealed class AppendBurst
         return _appends[^1].Wakes.Share();
     }
 
-    /// <summary>Completes the appends, or queues them for the high watermark or for the leader's flush.</summary>
-    public void Finish(ReplicationState state, AckQueue acks, ref AckQueue? leaderAcks)
+    /// <summary>Completes the appends, or lets them wait.</summary>
+    public void Finish(WaitingAppends waiting)
     {
         for (int i = 0; i < _appends.Count; i++)
         {
             using WakeScope wakes = _appends[i].Wakes;
             PartitionAppend append = _appends[i].Append;
-            ProduceOperation operation = append.Operation;
             int bytes = append.ToLeaderAppend().Records.Length;
             append.Appended(_results[i]);
             if (!_results[i].IsSuccess)
             {
                 append.Partition.Traffic.ProduceFailed();
-                operation.CompleteAppend(append, _results[i].Error, wakes);
-            }
-            else if (operation.RequiredAcks == 1 && append.RequiredOffset > state.FlushLimit)
-            {
-                (leaderAcks ??= new AckQueue()).Add(append);
-            }
-            else if (operation.RequiredAcks != -1)
-            {
-                operation.CompleteAppend(append, ErrorCode.None, wakes);
-            }
-            else if (append.RequiredOffset <= state.AcknowledgedEnd)
-            {
-                operation.CompleteAppend(append, state.Acknowledgement, wakes);
+                append.Operation.CompleteAppend(append, _results[i].Error, wakes);
             }
             else
             {
-                acks.Add(append);
-            }
-
-            if (_results[i].IsSuccess)
-            {
+                waiting.Add(append, wakes);
                 append.Partition.Traffic.Produced(bytes, _results[i].LastOffset - _results[i].BaseOffset + 1);
             }
         }

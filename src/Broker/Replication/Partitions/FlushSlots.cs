@@ -1,57 +1,67 @@
+using KRaftSharp.Broker.Replication.Waiting;
 using KRaftSharp.Log;
 using KRaftSharp.Protocol.Scheduling;
 
 namespace KRaftSharp.Broker.Replication.Partitions;
 
-/// <summary>Schedules the flushes for flush.messages in each log directory. Thread-safe.</summary>
+/// <summary>Schedules the flushes of records in each log directory. Thread-safe.</summary>
 /// <remarks>
-/// <para>With flush.messages=1 and a hundred busy partitions, a hundred logs want to flush all the time. Flushes that
-/// run together share the file system's journal commit, but each blocks a thread of the pool, and requests, timers and
-/// the metadata log need threads too. So a directory has one slot for each core, and at least eight, and a log flushes
-/// only while it holds a slot.</para>
-/// <para>When many logs wait, they share one flush instead (see <see cref="FlushShare"/>). The slots belong to one
-/// directory, so a disk that hangs does not stop the flushes of another. See "Shared flushes" in
+/// <para>With a hundred busy partitions, a hundred logs want to flush all the time. A disk serves many flushes side by
+/// side, but each blocks a thread. So a directory has a fixed number of slots, and a log flushes only while it holds
+/// one. The slots belong to one directory, so a disk that hangs does not stop the flushes of another.</para>
+/// <para>A request adds all its logs before any of them starts. If they are many, or many others are flushing, they
+/// share one flush instead (see <see cref="FlushShare"/>), and its end wakes their readers together. See "Flushes" in
 /// docs/internals/log.md.</para>
 /// </remarks>
-/// <param name="offload">Runs work on another thread. Null in a single-threaded environment.</param>
-internal sealed class FlushSlots(int cores, TimeProvider time, Action<Action>? offload, Action<Exception> onError)
+internal sealed class FlushSlots
 {
-    public const int MinCount = 8;
+    public const int Count = 64;
 
     // A shared flush that was this slow may have waited for unrelated data on the same disk. Each log then flushes by
     // itself for a while.
     private const long SlowShareMs = 250;
     private const long SharePauseMs = 10_000;
 
-    private readonly int _count = Math.Max(MinCount, cores);
+    private readonly TimeProvider _time;
+    private readonly Action<Action> _offload;
+    private readonly Action<Exception> _onError;
     private readonly Strand _strand = new();
     private readonly Dictionary<string, Slots> _directories = new(StringComparer.Ordinal);
     private volatile bool _isClosed;
 
+    /// <param name="offload">Runs work on another thread. Null in a single-threaded environment.</param>
+    public FlushSlots(TimeProvider time, Action<Action>? offload, Action<Exception> onError)
+    {
+        _time = time;
+        _offload = offload ?? (static work => work());
+        _onError = onError;
+        Action onStart = OnStart;
+        Start = () => _strand.Post(onStart);
+    }
+
     /// <summary>True at a shutdown, when the partitions no longer own their logs.</summary>
     public bool IsClosed => _isClosed;
 
-    /// <summary>Gives a log a slot when one is free, in order, or flushes it together with others.</summary>
+    /// <summary>Gives each log that was added a slot when one is free, or flushes it together with others.</summary>
+    public Action Start { get; }
+
+    /// <summary>Notes a log that must flush. Call <see cref="Start"/> after the last one.</summary>
     /// <param name="share">Null if the log must flush by itself.</param>
-    public void Acquire(string directory, IFlushWaiter waiter, FlushShare? share) => _strand.Post(() =>
+    public void Add(string directory, IFlushWaiter waiter, FlushShare? share) => _strand.Post(() =>
     {
         if (!_directories.TryGetValue(directory, out Slots? slots))
         {
             _directories.Add(directory, slots = new Slots());
         }
 
-        if (share is not null && (slots.IsCrowded || slots.Used >= share.MinCount)
-            && time.MonotonicMs() >= slots.SharesFromMs)
-        {
-            slots.IsCrowded = true;
-            slots.Sharers.Add((waiter, share));
-        }
-        else
+        if (share is null)
         {
             slots.Waiting.Enqueue(waiter);
         }
-
-        Grant(slots);
+        else
+        {
+            slots.Added.Add(new Sharer(waiter, share));
+        }
     });
 
     public void Release(string directory) => _strand.Post(() =>
@@ -63,28 +73,57 @@ internal sealed class FlushSlots(int cores, TimeProvider time, Action<Action>? o
 
     public void Close() => _isClosed = true;
 
+    private void OnStart()
+    {
+        foreach (Slots slots in _directories.Values)
+        {
+            if (slots.Added is [var first, ..]
+                && (slots.IsCrowded || slots.Used + slots.Added.Count >= first.Share.MinCount)
+                && _time.MonotonicMs() >= slots.SharesFromMs)
+            {
+                slots.IsCrowded = true;
+                slots.Sharers.AddRange(slots.Added);
+            }
+            else
+            {
+                slots.FlushAlone(slots.Added);
+            }
+
+            slots.Added.Clear();
+            Grant(slots);
+        }
+    }
+
     private void Grant(Slots slots)
     {
-        while (slots.Used < _count && slots.Waiting.TryDequeue(out IFlushWaiter? waiter))
+        while (slots.Used < Count && slots.Waiting.TryDequeue(out IFlushWaiter? waiter))
         {
             slots.Used++;
             waiter.OnSlot();
         }
 
-        if (!slots.IsSharing && slots.Sharers.Count > 0)
+        if (slots is not { IsSharing: false, Sharers: [var first, ..] })
         {
-            // The shared flush starts on another thread. While it moves there, the other partitions of the same produce
-            // request have time to join it.
-            slots.IsSharing = true;
-            (offload ?? (static work => work()))(() => _strand.Post(() => ShareAsync(slots).OwnedBy(onError)));
+            return;
+        }
+
+        slots.IsSharing = true;
+        if (slots.Sharers.Count >= first.Share.MinCount)
+        {
+            ShareAsync(slots).OwnedBy(_onError);
+        }
+        else
+        {
+            // While the work moves to another thread, the logs of other requests have time to join it.
+            _offload(() => _strand.Post(() => ShareAsync(slots).OwnedBy(_onError)));
         }
     }
 
     private async Task ShareAsync(Slots slots)
     {
-        List<(IFlushWaiter Waiter, FlushShare Share)> sharers = slots.Sharers;
+        List<Sharer> sharers = slots.Sharers;
         slots.Sharers = [];
-        long startMs = time.MonotonicMs();
+        long startMs = _time.MonotonicMs();
         bool isFlushed = false;
         slots.IsCrowded = sharers.Count >= sharers[0].Share.MinCount && startMs >= slots.SharesFromMs && !_isClosed;
         if (slots.IsCrowded)
@@ -97,32 +136,38 @@ internal sealed class FlushSlots(int cores, TimeProvider time, Action<Action>? o
         _strand.Post(() =>
         {
             slots.IsSharing = false;
-            if (time.MonotonicMs() is var nowMs && nowMs - startMs >= SlowShareMs)
+            if (_time.MonotonicMs() is var nowMs && nowMs - startMs >= SlowShareMs)
             {
                 slots.SharesFromMs = nowMs + SharePauseMs;
             }
 
             if (!isFlushed)
             {
-                sharers.ForEach(one => slots.Waiting.Enqueue(one.Waiter));
+                slots.FlushAlone(sharers);
             }
 
             Grant(slots);
         });
         if (isFlushed)
         {
-            sharers.ForEach(static one => one.Waiter.OnShared(one.Share));
+            using WakeScope wakes = WakeList.Open();
+            sharers.ForEach(one => one.Waiter.OnShared(one.Share, wakes));
         }
     }
 
+    private readonly record struct Sharer(IFlushWaiter Waiter, FlushShare Share);
+
     private sealed class Slots
     {
-        public Queue<IFlushWaiter> Waiting { get; } = new();
+        public TopicTurns Waiting { get; } = new();
 
         public int Used { get; set; }
 
+        /// <summary>The logs that could share a flush, and were added since the last start.</summary>
+        public List<Sharer> Added { get; } = [];
+
         /// <summary>The logs that wait for the next shared flush.</summary>
-        public List<(IFlushWaiter Waiter, FlushShare Share)> Sharers { get; set; } = [];
+        public List<Sharer> Sharers { get; set; } = [];
 
         /// <summary>True from when many logs flush at once, until too few wait for a shared flush.</summary>
         public bool IsCrowded { get; set; }
@@ -130,5 +175,13 @@ internal sealed class FlushSlots(int cores, TimeProvider time, Action<Action>? o
         public bool IsSharing { get; set; }
 
         public long SharesFromMs { get; set; } = long.MinValue;
+
+        public void FlushAlone(List<Sharer> sharers)
+        {
+            foreach (Sharer sharer in sharers)
+            {
+                Waiting.Enqueue(sharer.Waiter);
+            }
+        }
     }
 }

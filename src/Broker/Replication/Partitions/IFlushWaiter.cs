@@ -1,3 +1,4 @@
+using KRaftSharp.Broker.Replication.Waiting;
 using KRaftSharp.Log;
 
 namespace KRaftSharp.Broker.Replication.Partitions;
@@ -5,6 +6,8 @@ namespace KRaftSharp.Broker.Replication.Partitions;
 /// <summary>A replica that waits in <see cref="FlushSlots"/>. It is called on any thread.</summary>
 internal interface IFlushWaiter
 {
+    string Topic { get; }
+
     /// <summary>Gives the replica a slot, in which it flushes its own log. It must then call
     /// <see cref="FlushSlots.Release"/>.</summary>
     void OnSlot();
@@ -13,5 +16,6 @@ internal interface IFlushWaiter
     void OnDiskCall();
 
     /// <summary>Tells the replica that a shared flush has covered its log, so that it needs no slot.</summary>
-    void OnShared(FlushShare share);
+    /// <param name="wakes">The scope of all logs of that flush. It is valid only during the call.</param>
+    void OnShared(FlushShare share, WakeScope wakes);
 }

@@ -3,12 +3,13 @@ using KRaftSharp.Broker.Replication.Core;
 
 namespace KRaftSharp.Broker.Replication.Partitions;
 
-/// <summary>Tells a leader that it may have been replaced without its knowledge, so that it stops acknowledging
+/// <summary>Tells a leader that it may have been replaced without its knowledge, so that it stops accepting
 /// records that it would truncate later. Thread-safe.</summary>
 /// <remarks>
 /// <para>Say the network cuts broker 1 off. Within seconds the controllers miss its pulses (see <c>SilenceDetector</c>)
-/// and make broker 2 the leader. Broker 1 gets no metadata, so it would go on acknowledging writes with acks=1, and
-/// truncate all of them when it returns.</para>
+/// and make broker 2 the leader. Broker 1 gets no metadata, so its producers would wait for followers that have left.
+/// With acks=0 or kraftsharp.acks.leader.only, they would go on writing records that it truncates when it returns.
+/// </para>
 /// <para>So a broker that has not heard the voters for the timeout is in doubt. Doubt alone must not stop writes,
 /// because the controllers may simply be down. The in-sync followers decide: while they keep fetching, this broker
 /// still leads. If they have stopped, or name a newer leader epoch, the partition rejects writes. See "Unresponsive

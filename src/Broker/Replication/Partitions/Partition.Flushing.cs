@@ -6,14 +6,14 @@ using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Broker.Replication.Partitions;
 
-// The flushes for flush.messages. A record may be acknowledged only when it is flushed, so the high watermark stops at
-// FlushLimit until then. Appends and replication continue during a flush, and all records that arrive meanwhile share
-// the next flush (group commit). An extra journal with direct writes was 1.4 times as fast in a benchmark in C, but it
-// would write all records twice.
+// The flushes before an acknowledgement. A record may be acknowledged only when it is flushed, so the high watermark
+// stops at FlushLimit until then. Appends and replication continue during a flush, and all records that arrive
+// meanwhile share the next flush (group commit). A journal beside the logs would need fewer calls to the disk, but
+// Kafka and earlier releases would not find its records after a power loss.
 public sealed partial class Partition : IFlushWaiter
 {
-    private AckQueue? _leaderAcks; // appends with acks=1
     private Action<bool>? _afterFlush;
+    private FlushDeadline? _flushDeadline;
     private bool _isFlushing;
 
     private bool CanFlush =>
@@ -33,32 +33,55 @@ public sealed partial class Partition : IFlushWaiter
         }
     });
 
+    /// <summary>Asks for a flush if flush.messages demands one, and keeps the high watermark below the records that
+    /// wait for it. After an append, call this before the high watermark is computed. On the strand.</summary>
+    /// <param name="request">The scope of the request that has brought the records. The flushes of all its partitions
+    /// start together when it ends.</param>
+    internal void FlushIfDue(WakeScope request)
+    {
+        bool isDue = Log.IsFlushDue;
+        _state.FlushLimit = isDue ? Log.RecoveryPoint : long.MaxValue;
+        if (!isDue && !IsFlushOverdue())
+        {
+            return;
+        }
+
+        if (!_isFlushing)
+        {
+            _isFlushing = true;
+            _services.Flushes.Add(LogDirectory, this, Log.TryShareFlush());
+        }
+
+        request.RunFirst(_services.Flushes.Start);
+    }
+
+    string IFlushWaiter.Topic => TopicPartition.Topic;
+
     void IFlushWaiter.OnSlot() => _strand.Post(() => _ = FlushAsync());
 
     void IFlushWaiter.OnDiskCall() => _flushSteps++;
 
-    void IFlushWaiter.OnShared(FlushShare share) => _strand.Post(() =>
+    void IFlushWaiter.OnShared(FlushShare share, WakeScope wakes)
     {
-        if (CanFlush)
+        // A busy strand may be in a write that hangs, so it must not keep the scope of the other logs open.
+        if (!_strand.TryRun((_, _) => OnShareFlushed(share, wakes), null, null))
         {
-            share.Complete();
-        }
-
-        OnFlushed();
-    });
-
-    /// <summary>Starts a flush if flush.messages demands one, and keeps the high watermark below the records that wait
-    /// for it. After an append, call this before the high watermark is computed.</summary>
-    private void FlushIfDue()
-    {
-        bool isDue = Log.IsFlushDue;
-        _state.FlushLimit = isDue ? Log.RecoveryPoint : long.MaxValue;
-        if (isDue && !_isFlushing)
-        {
-            _isFlushing = true;
-            _services.Flushes.Acquire(LogDirectory, this, Log.TryShareFlush());
+            _strand.Post(() =>
+            {
+                using WakeScope own = _services.OpenWakes();
+                OnShareFlushed(share, own);
+            });
         }
     }
+
+    private void FlushIfDue()
+    {
+        using WakeScope wakes = _services.OpenWakes();
+        FlushIfDue(wakes);
+    }
+
+    private bool IsFlushOverdue() => FlushDeadline.AppliesTo(Log)
+        && (_flushDeadline ??= new FlushDeadline(Log, _services.Time, _strand, FlushIfDue)).Check();
 
     private async Task FlushAsync()
     {
@@ -85,27 +108,35 @@ public sealed partial class Partition : IFlushWaiter
             _services.Flushes.Release(LogDirectory);
         }
 
-        _strand.Post(OnFlushed);
+        _strand.Post(() =>
+        {
+            using WakeScope wakes = _services.OpenWakes();
+            OnFlushed(wakes);
+        });
     }
 
-    private void OnFlushed()
+    private void OnShareFlushed(FlushShare share, WakeScope wakes)
+    {
+        if (CanFlush)
+        {
+            share.Complete();
+        }
+
+        OnFlushed(wakes);
+    }
+
+    private void OnFlushed(WakeScope wakes)
     {
         Action<bool>? done = _afterFlush;
         (_isFlushing, _afterFlush) = (false, null);
         if (CanFlush)
         {
-            using WakeScope wakes = _services.OpenWakes();
-            FlushIfDue();
-            _leaderAcks?.Release(_state.FlushLimit, ErrorCode.None, wakes);
-            if (_state.AdvanceHighWatermark(_services.NowMs))
-            {
-                MoveHighWatermark(wakes);
-            }
+            FlushIfDue(wakes);
+            Acknowledge(_state.AdvanceHighWatermark(_services.NowMs), wakes);
         }
         else
         {
-            using WakeScope wakes = _services.OpenWakes();
-            FailAppends(Log.IsOffline ? ErrorCode.KafkaStorageError : ErrorCode.NotLeaderOrFollower, wakes);
+            _waiting.FailAll(Log.IsOffline ? ErrorCode.KafkaStorageError : ErrorCode.NotLeaderOrFollower, wakes);
             OnWritten();
         }
 
@@ -119,12 +150,6 @@ public sealed partial class Partition : IFlushWaiter
         {
             Log.FlushMarker.SetIfFlushed();
         }
-    }
-
-    private void FailAppends(ErrorCode error, WakeScope wakes)
-    {
-        _acks.FailAll(error, wakes);
-        _leaderAcks?.FailAll(error, wakes);
     }
 
     private void OnWritten()

@@ -24,7 +24,7 @@ public sealed partial class Partition
     private readonly Strand _strand;
     private readonly PartitionServices _services;
     private readonly ReplicationState _state;
-    private readonly AckQueue _acks = new();
+    private readonly WaitingAppends _waiting;
     private readonly LowWatermarkQueue _deletions = new();
     private readonly AppendBurst _burst = new();
     private volatile ReplicaView _view = ReplicaView.None;
@@ -45,6 +45,7 @@ public sealed partial class Partition
         log.WatchRemovals(OnRecordsRemoved);
         _state = new ReplicationState(
             services.Options.BrokerId, services.Options.ReplicaLagTimeMaxMs, services.Eligibility);
+        _waiting = new WaitingAppends(_state);
     }
 
     public TopicPartition TopicPartition => Log.TopicPartition;
@@ -79,10 +80,10 @@ public sealed partial class Partition
     internal int MinIsr => _state.EffectiveMinIsr;
 
     /// <summary>Applies new metadata and becomes leader or follower.</summary>
-    internal void Assign(PartitionAssignment assignment, int minIsr) =>
-        _strand.Post(() => OnAssigned(assignment, minIsr));
+    internal void Assign(PartitionAssignment assignment, AckRules rules) =>
+        _strand.Post(() => OnAssigned(assignment, rules));
 
-    internal void Configure(LogOptions options, int minIsr)
+    internal void Configure(LogOptions options, AckRules rules)
     {
         // If flush.messages was 1 until now, the new options may remove the log's FlushMarker file, which flushes its
         // directory.
@@ -90,8 +91,9 @@ public sealed partial class Partition
         post(() =>
         {
             Log.UpdateOptions(options);
-            _state.MinIsr = minIsr;
+            _state.Rules = rules;
             Fitness.SteerFetching(_state);
+            _flushDeadline?.Stop();
             FlushIfDue();
             MarkIfFlushed();
         });
@@ -108,11 +110,11 @@ public sealed partial class Partition
         if (kept is not null)
         {
             (kept.EndOffset, kept.Known, kept.Pending) = (Log.LogEndOffset, _state.Known, _state.Pending);
-            _acks.MoveTo(kept.Appends);
-            _leaderAcks?.MoveTo(kept.Appends);
+            _waiting.MoveTo(kept.Appends);
         }
 
         _state.Leave();
+        _flushDeadline?.Stop();
         Fitness.StopFetching();
         Publish();
         FailWaiters();
@@ -123,11 +125,12 @@ public sealed partial class Partition
 
     /// <summary>Gives a replica whose log was opened again its first assignment, on top of what the instance before it
     /// knew. A pending proposal is sent again, because the first response goes to that instance.</summary>
-    internal void Resume(PartitionAssignment known, IsrProposal? pending, PartitionAssignment assignment, int minIsr) =>
+    internal void Resume(
+        PartitionAssignment known, IsrProposal? pending, PartitionAssignment assignment, AckRules rules) =>
         _strand.Post(() =>
         {
             _state.Inherit(known, pending);
-            OnAssigned(_state.IsStale(assignment) ? known : assignment, minIsr);
+            OnAssigned(_state.IsStale(assignment) ? known : assignment, rules);
             SubmitProposal(_state.Pending);
         });
 
@@ -141,14 +144,8 @@ public sealed partial class Partition
             return;
         }
 
-        foreach (PartitionAppend append in kept.Appends)
-        {
-            (append.Operation.RequiredAcks == 1 ? _leaderAcks ??= new AckQueue() : _acks).Add(append);
-        }
-
         using WakeScope wakes = _services.OpenWakes();
-        _leaderAcks?.Release(_state.FlushLimit, ErrorCode.None, wakes);
-        _acks.Release(_state.HighWatermark, _state.Acknowledgement, wakes);
+        kept.Appends.ForEach(append => _waiting.Add(append, wakes));
     });
 
     /// <summary>Writes everything that is queued, in one write.</summary>
@@ -169,7 +166,7 @@ public sealed partial class Partition
 
     /// <summary>Times out an append, which may be queued, written or already complete.</summary>
     internal void Expire(PartitionAppend append) => _strand.Post(
-        static (acks, append) => ((AckQueue)acks!).Expire((PartitionAppend)append!), _acks, append);
+        static (waiting, append) => ((WaitingAppends)waiting!).Expire((PartitionAppend)append!), _waiting, append);
 
     /// <summary>Moves the log start; see <see cref="RecordDeletion"/>.</summary>
     internal void Delete(RecordDeletion deletion) => _strand.Post(() =>
@@ -191,14 +188,14 @@ public sealed partial class Partition
     internal void CheckReplicas() => _strand.Post(
         static (partition, atMs) => ((Partition)partition!).OnCheckReplicas((long)atMs!), this, _services.NowMs);
 
-    private void OnAssigned(PartitionAssignment assignment, int minIsr)
+    private void OnAssigned(PartitionAssignment assignment, AckRules rules)
     {
         if (_state.IsStale(assignment))
         {
             return;
         }
 
-        _state.MinIsr = minIsr;
+        _state.Rules = rules;
         try
         {
             if (assignment.LeaderId == _services.Options.BrokerId)
@@ -239,7 +236,7 @@ public sealed partial class Partition
             ShortenPolls();
         }
 
-        MoveHighWatermark();
+        Acknowledge(hasHighWatermarkMoved: true);
         if (isNewEpoch)
         {
             Array.ForEach(Observers, observer => observer.OnBecameLeader(this, _state.LeaderEpoch));
@@ -272,7 +269,15 @@ public sealed partial class Partition
     private void OnWriteQueued()
     {
         long nowMs = _services.NowMs;
-        if (!_burst.Collect(_services.Lease.MayBeReplaced(_state, nowMs), nowMs))
+        bool mayBeReplaced = _services.Lease.MayBeReplaced(_state, nowMs);
+        if (mayBeReplaced)
+        {
+            // A connection responds in order, so a producer would not see the rejection behind its waiting writes.
+            using WakeScope failed = _services.OpenWakes();
+            _waiting.FailAll(ErrorCode.NotLeaderOrFollower, failed);
+        }
+
+        if (!_burst.Collect(mayBeReplaced, nowMs))
         {
             return;
         }
@@ -285,7 +290,7 @@ public sealed partial class Partition
         }
 
         OnWritten();
-        _burst.Finish(_state, _acks, ref _leaderAcks);
+        _burst.Finish(_waiting);
     }
 
     private void OnAppend(LeaderAppend append, int leaderEpoch, Action<LogAppendResult> appended)
@@ -311,12 +316,8 @@ public sealed partial class Partition
     /// <summary>Replicates what the leader has appended. Runs on the strand.</summary>
     internal void OnGrown(WakeScope wakes)
     {
-        FlushIfDue();
-        if (_state.Appended(Log.LogEndOffset, _services.NowMs))
-        {
-            MoveHighWatermark(wakes);
-        }
-
+        FlushIfDue(wakes);
+        Acknowledge(_state.Appended(Log.LogEndOffset, _services.NowMs), wakes);
         Followers.Wake(wakes);
     }
 
@@ -325,11 +326,7 @@ public sealed partial class Partition
         if (_state.Role == PartitionRole.Leader && _state.LeaderEpoch == update.LeaderEpoch
             && _state.Fetched(update.Fetch, out bool moved))
         {
-            if (moved)
-            {
-                MoveHighWatermark(update.Wakes);
-            }
-
+            Acknowledge(moved, update.Wakes);
             SubmitProposal(_state.ProposeExpansion(update.Fetch.ReplicaId));
             CheckLowWatermark();
         }
@@ -353,10 +350,7 @@ public sealed partial class Partition
         }
 
         Publish();
-        if (moved)
-        {
-            MoveHighWatermark();
-        }
+        Acknowledge(moved);
     }
 
     // The lag of the followers is measured at the time when this check was posted. If the strand was busy, their later
@@ -370,11 +364,7 @@ public sealed partial class Partition
 
         long now = _services.NowMs;
         SubmitProposal(_state.ProposeShrink(postedMs) ?? _state.ProposeExpansionOfAny(now));
-        if (_state.AdvanceHighWatermark(now))
-        {
-            MoveHighWatermark();
-        }
-
+        Acknowledge(_state.AdvanceHighWatermark(now));
         CheckLowWatermark();
     }
 
@@ -388,17 +378,29 @@ public sealed partial class Partition
         }
     }
 
-    private void MoveHighWatermark()
+    private void Acknowledge(bool hasHighWatermarkMoved)
     {
         using WakeScope wakes = _services.OpenWakes();
-        MoveHighWatermark(wakes);
+        Acknowledge(hasHighWatermarkMoved, wakes);
+    }
+
+    /// <summary>Acts on a change of the replication state. Appends with acks=1 can be due although the high watermark
+    /// has not moved.</summary>
+    private void Acknowledge(bool hasHighWatermarkMoved, WakeScope wakes)
+    {
+        if (hasHighWatermarkMoved)
+        {
+            MoveHighWatermark(wakes);
+        }
+
+        _waiting.ReleaseAcksOne(wakes);
     }
 
     private void MoveHighWatermark(WakeScope wakes)
     {
         Log.SetHighWatermark(_state.HighWatermark);
         Followers.Mark();
-        _acks.Release(_state.HighWatermark, _state.Acknowledgement, wakes);
+        _waiting.ReleaseAcksAll(wakes);
         Consumers.Wake(wakes);
         if (_services.Options.HasRackAwareReads)
         {
@@ -425,7 +427,7 @@ public sealed partial class Partition
     private void FailWaiters()
     {
         using WakeScope wakes = _services.OpenWakes();
-        FailAppends(ErrorCode.NotLeaderOrFollower, wakes);
+        _waiting.FailAll(ErrorCode.NotLeaderOrFollower, wakes);
         _deletions.FailAll(ErrorCode.NotLeaderOrFollower);
         Consumers.Wake(wakes);
         Followers.Wake(wakes);

@@ -19,7 +19,7 @@ internal class ProduceOperation(short requiredAcks) : TaskCompletionSource<IApiM
     private int _pendingCount = 1;
     private int _done;
 
-    /// <summary>-1 for all in-sync replicas, 1 or 0 for the leader alone.</summary>
+    /// <summary>The request's acks: -1 for all, 1 or 0.</summary>
     public short RequiredAcks => requiredAcks;
 
     public IReadOnlyList<PartitionAppend> Appends => _appends;

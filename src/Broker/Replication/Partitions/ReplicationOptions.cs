@@ -50,9 +50,6 @@ public sealed record ReplicationOptions
     /// <summary>producer.id.expiration.check.interval.ms.</summary>
     public long ProducerIdCheckIntervalMs { get; init; } = 600_000;
 
-    /// <summary>log.flush.scheduler.interval.ms: the interval at which flush.ms is checked.</summary>
-    public long FlushCheckIntervalMs { get; init; } = long.MaxValue;
-
     /// <summary>True if replica.selector.class sends consumers to a replica in their rack (KIP-392).</summary>
     public bool HasRackAwareReads { get; init; }
 

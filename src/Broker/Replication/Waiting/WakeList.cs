@@ -10,6 +10,9 @@ internal sealed class WakeList(WakeThreads? threads)
     private Entry? _top;
     private int _scopes = 1;
 
+    /// <summary>Runs before the waiters are woken, on the thread that ends the last scope.</summary>
+    public Action? First { get; set; }
+
     /// <param name="threads">Null to wake any number of waiters on the thread that ends the last scope.</param>
     public static WakeScope Open(WakeThreads? threads = null) => new(new WakeList(threads));
 
@@ -40,6 +43,7 @@ internal sealed class WakeList(WakeThreads? threads)
             return;
         }
 
+        First?.Invoke();
         Entry? first = null;
         int count = 0;
         for (Entry? entry = Interlocked.Exchange(ref _top, null); entry is not null; count++)

@@ -6,6 +6,9 @@ internal readonly struct WakeScope(WakeList list) : IDisposable
 {
     public void Add(IWaiter waiter) => list.Add(waiter);
 
+    /// <summary>Sets <see cref="WakeList.First"/>. All parts of an operation must pass the same action.</summary>
+    public void RunFirst(Action action) => list.First = action;
+
     /// <summary>Returns a scope of the same list, for a part of the operation that can outlast this scope.</summary>
     public WakeScope Share() => list.OpenAnother();
 

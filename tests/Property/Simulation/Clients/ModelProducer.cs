@@ -18,6 +18,7 @@ internal sealed class ModelProducer(
     private short _producerEpoch = -1;
     private int _nextSequence;
     private int _nextNumber;
+    private long _roundStartMs;
     private bool _hasBeenAcknowledged;
     private ErrorCode? _lastError;
 
@@ -34,8 +35,11 @@ internal sealed class ModelProducer(
     /// <summary>Called with the last offset of each acknowledged batch.</summary>
     public Action<PartitionId, long>? Acknowledged { get; init; }
 
-    private Guarantees Promised =>
-        (acks == -1 ? Guarantees.Durable : Guarantees.None) | (isIdempotent ? Guarantees.Idempotent : Guarantees.None);
+    /// <summary>Tells if the ISR has been below the minimum since a time. A record with acks=1 may be lost only then.
+    /// </summary>
+    public Func<long, bool> WasIsrTooSmall { get; init; } = static _ => true;
+
+    private Guarantees Promised => Guarantees.Durable | (isIdempotent ? Guarantees.Idempotent : Guarantees.None);
 
     public async Task RunAsync()
     {
@@ -102,6 +106,7 @@ internal sealed class ModelProducer(
     private async Task SendAllAsync(int leader)
     {
         List<Batch> round = [.. _unacknowledged];
+        _roundStartMs = client.World.Scheduler.NowMs;
         var responses = new List<Task<IApiMessage?>>(round.Count);
         foreach (Batch batch in round)
         {
@@ -201,6 +206,10 @@ internal sealed class ModelProducer(
         foreach ((int i, Sent record) in batch.Records.Index())
         {
             record.Acknowledge(baseOffset >= 0 ? baseOffset + i : null);
+            if (acks == 1 && WasIsrTooSmall(_roundStartMs))
+            {
+                record.Waive(Guarantees.Durable);
+            }
         }
 
         if (acks == -1 && baseOffset >= 0)

@@ -16,6 +16,7 @@ internal sealed class ClusterClients : IClusterWorkload
     private readonly int[] _nodeIds;
     private readonly Prng _random;
     private readonly ModelAdmin _admin;
+    private readonly SmallIsrs _smallIsrs;
     private readonly List<ModelProducer> _producers = [];
     private readonly List<ModelConsumer> _consumers = [];
     private readonly Action<PartitionId, long> _acknowledged;
@@ -28,6 +29,7 @@ internal sealed class ClusterClients : IClusterWorkload
     public ClusterClients(SimWorld world, int nodeCount, Action<PartitionId, long> acknowledged)
     {
         _world = world;
+        _smallIsrs = new SmallIsrs(world);
         _nodeIds = [.. Enumerable.Range(0, nodeCount)];
         _random = world.Rng.Fork();
         _acknowledged = acknowledged;
@@ -43,7 +45,7 @@ internal sealed class ClusterClients : IClusterWorkload
 
     public ClientHistory History { get; } = new();
 
-    public IReplicaObserver? Observer => null;
+    public IReplicaObserver? Observer => _smallIsrs;
 
     public bool AreDone => _admin.IsDone && _producers.TrueForAll(producer => producer.IsDone);
 
@@ -98,6 +100,7 @@ internal sealed class ClusterClients : IClusterWorkload
         {
             Acknowledged = _acknowledged,
             IsDraining = _isDraining,
+            WasIsrTooSmall = sinceMs => _smallIsrs.WasSeenSince(partition, sinceMs),
             LongestPauseMs = _longestPauseMs,
         };
         _producers.Add(producer);

@@ -5,10 +5,10 @@ using KRaftSharp.Tests.Property.Simulation.World;
 namespace KRaftSharp.Tests.Property.Simulation.Cluster;
 
 /// <summary>
-/// The fault model of a cluster with 3 replicas, min.insync.replicas=2 and acks=all. Any processes may die at any time,
-/// because the page cache survives. One machine may lose power while all ISRs are full and no link is cut; no other
-/// fault follows until it has rejoined every ISR. As in Kafka, partition logs are not synced before an acknowledgement.
-/// The metadata log is, and its own simulation has no such limit.
+/// The fault model of a cluster with 3 replicas and min.insync.replicas=2. Any processes may die at any time. In a
+/// durable run, any machines may also lose power at any time. Acknowledged records may vanish from only one machine: by
+/// flipped bits, or by a power loss in a run that is not durable. That happens while all ISRs are full and no link is
+/// cut, and no other fault follows until the machine has rejoined every ISR.
 /// </summary>
 /// <param name="machines">The machines, indexed by id.</param>
 /// <param name="brokerCount">The first machines are brokers; those after them are controllers only.</param>
@@ -72,6 +72,8 @@ internal sealed class ClusterFaults(SimWorld world, IReadOnlyList<ClusterMachine
 
     public bool MayLoseMachine(SimMachine machine) => world.IsDurable || IsHealthy();
 
+    public bool MayLoseRecords(SimMachine machine) => IsHealthy();
+
     private bool IsHealthy() =>
         Newest is { } image
         && machines.All(other => other.HasStarted && !other.IsStopping && other.Disk.Missing is null
@@ -82,7 +84,15 @@ internal sealed class ClusterFaults(SimWorld world, IReadOnlyList<ClusterMachine
 
     public void HasLostPower(SimMachine machine)
     {
-        _recovering = world.IsDurable ? null : (ClusterMachine)machine;
+        if (!world.IsDurable)
+        {
+            HasLostRecords(machine);
+        }
+    }
+
+    public void HasLostRecords(SimMachine machine)
+    {
+        _recovering = (ClusterMachine)machine;
         _brokerEpochAtLoss = Newest?.Cluster.Broker(machine.Id)?.Epoch ?? -1;
     }
 

@@ -30,6 +30,7 @@ internal sealed class ClusterSetup
 
     private readonly bool _hasCoordinators;
     private readonly bool _doClocksJump;
+    private readonly bool _flushes;
     private readonly int _firstId;
     private readonly int[] _controllerIds;
 
@@ -41,6 +42,7 @@ internal sealed class ClusterSetup
         SimWorld world, bool hasCoordinators = false, bool mayPart = false, bool mustPart = false, int firstId = 0)
     {
         _firstId = firstId;
+        _flushes = world.Flushes;
         _hasCoordinators = hasCoordinators;
         _doClocksJump = world.Scenario.Faults.Any(fault => fault.Kind == FaultKind.ClockJump);
         BrokerCount = world.Scenario.NodeCount;
@@ -180,6 +182,11 @@ internal sealed class ClusterSetup
         {
             properties.Remove("broker.session.timeout.ms");
             properties.Remove("broker.heartbeat.interval.ms");
+        }
+
+        if (!_flushes)
+        {
+            properties["log.flush.interval.messages"] = long.MaxValue.ToString(CultureInfo.InvariantCulture);
         }
 
         if (_doClocksJump)

@@ -10,7 +10,10 @@ internal sealed class ClusterSimulation : ISimulation
     private const int ShortestMs = 5000;
     private const int LongestMs = 12_000;
 
-    public string Name => Reassigns ? "reassignments" : "cluster";
+    public string Name => Reassigns ? "reassignments" : IsDurable ? "cluster" : "unflushed";
+
+    /// <summary>False for the fault model without flushes.</summary>
+    public bool IsDurable { get; init; } = true;
 
     /// <summary>True when the administrator moves replicas, too.</summary>
     public bool Reassigns { get; init; }
@@ -18,7 +21,7 @@ internal sealed class ClusterSimulation : ISimulation
     public Scenario Draw(ulong seed) => Scenario.FromSeed(seed, ShortestMs, LongestMs);
 
     public RunResult Run(Scenario scenario, bool isVerbose) =>
-        Run(new SimWorld(scenario, isVerbose) { Reassigns = Reassigns });
+        Run(new SimWorld(scenario, isVerbose) { Reassigns = Reassigns, IsDurable = IsDurable, Flushes = IsDurable });
 
     private static RunResult Run(SimWorld world) => new ClusterRun(
         world,

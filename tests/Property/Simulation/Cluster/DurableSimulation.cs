@@ -5,7 +5,7 @@ using KRaftSharp.Tests.Property.Simulation.World;
 
 namespace KRaftSharp.Tests.Property.Simulation.Cluster;
 
-/// <summary>Simulates a cluster with flush.messages=1, in which all machines lose power at once.</summary>
+/// <summary>Simulates a cluster with slow disks, in which all machines often lose power at once.</summary>
 internal sealed class DurableSimulation : ISimulation
 {
     public string Name => "durable";
@@ -17,12 +17,7 @@ internal sealed class DurableSimulation : ISimulation
 
     public RunResult Run(Scenario scenario, bool isVerbose)
     {
-        // These clusters have few partitions, so their disks share a flush among far fewer files than real ones.
-        var world = new SimWorld(scenario, isVerbose)
-        {
-            IsDurable = true,
-            MinSharedFlushFiles = (scenario.Seed % 3) switch { 0 => int.MaxValue, var files => (int)files },
-        };
+        var world = new SimWorld(scenario, isVerbose) { IsDurable = true };
         var setup = new ClusterSetup(world, mayPart: true)
         {
             More = new Dictionary<string, string> { ["log.flush.interval.messages"] = FlushMessages },

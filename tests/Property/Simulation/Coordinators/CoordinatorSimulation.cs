@@ -21,7 +21,7 @@ internal sealed class CoordinatorSimulation : ISimulation
 
     public RunResult Run(Scenario scenario, bool isVerbose)
     {
-        var world = new SimWorld(scenario, isVerbose) { Reassigns = Reassigns };
+        var world = new SimWorld(scenario, isVerbose) { Reassigns = Reassigns, IsDurable = true };
         return new ClusterRun(
             world,
             new ClusterSetup(world, hasCoordinators: true, mayPart: true) { HasSpareCores = world.DrawsSpareCores },

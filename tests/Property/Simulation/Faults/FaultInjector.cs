@@ -130,9 +130,9 @@ internal sealed class FaultInjector(SimWorld world, IFaultTarget cluster)
     /// <summary>Downgrades a power loss to a process kill where the fault model forbids it.</summary>
     private FaultKind Allowed(FaultKind kind, SimMachine target) => kind switch
     {
-        FaultKind.KillMachine or FaultKind.KillMachineMidWrite or FaultKind.FlipBits
-            when !cluster.MayLoseMachine(target) =>
+        FaultKind.KillMachine or FaultKind.KillMachineMidWrite when !cluster.MayLoseMachine(target) =>
             FaultKind.KillProcess,
+        FaultKind.FlipBits when !cluster.MayLoseRecords(target) => FaultKind.KillProcess,
         FaultKind.KillAllMachines when !cluster.MayLoseAllMachines => FaultKind.KillAllProcesses,
         _ => kind,
     };
@@ -143,6 +143,15 @@ internal sealed class FaultInjector(SimWorld world, IFaultTarget cluster)
         IEnumerable<SimMachine> dying = fault.Kind is FaultKind.KillAllProcesses or FaultKind.KillAllMachines
             ? cluster.Machines
             : [target];
+        if (fault.Kind is FaultKind.KillMachine or FaultKind.KillAllMachines && world.IsDurable)
+        {
+            // A machine whose process has died still has that process's writes in its page cache.
+            foreach (SimMachine idle in dying.Where(machine => !machine.IsRunning))
+            {
+                idle.Disk.LoseMachine(loss, random);
+            }
+        }
+
         foreach (SimMachine machine in dying.Where(machine => machine.IsRunning).ToList())
         {
             if (fault.Kind == FaultKind.Stop)
@@ -160,7 +169,7 @@ internal sealed class FaultInjector(SimWorld world, IFaultTarget cluster)
             }
             else if (fault.Kind == FaultKind.FlipBits)
             {
-                cluster.HasLostPower(machine);
+                cluster.HasLostRecords(machine);
                 machine.KillProcess();
                 string? path = machine.Disk.FlipBits(random);
                 world.CountFault(path is null ? FaultKind.KillProcess : FaultKind.FlipBits);
@@ -181,6 +190,7 @@ internal sealed class FaultInjector(SimWorld world, IFaultTarget cluster)
     {
         CommitStep step = fault.Step ?? (CommitStep)random.Below((int)CommitStep.SchemaSent);
         bool isAll = random.Below(4) == 0;
+        bool losesPower = world.IsDurable && random.Below(2) == 0;
         world.Steps.Arm(step, nodeId =>
         {
             if (_isHealed || cluster.IsRecovering)
@@ -193,8 +203,16 @@ internal sealed class FaultInjector(SimWorld world, IFaultTarget cluster)
             foreach (SimMachine machine in cluster.Machines.Where(
                 machine => machine.IsRunning && (isAll || machine.Id == nodeId)))
             {
-                machine.KillProcess();
-                StartAfter(fault.DurationMs, machine);
+                if (losesPower)
+                {
+                    machine.KillMachine((CrashLoss)random.Below(Enum.GetValues<CrashLoss>().Length));
+                    AfterPowerLoss(machine, fault);
+                }
+                else
+                {
+                    machine.KillProcess();
+                    StartAfter(fault.DurationMs, machine);
+                }
             }
         });
     }

@@ -70,7 +70,7 @@ internal enum FaultKind
     FlipBits,
 
     /// <summary>SIGKILL of one or all nodes when a transaction, offset or generation commit next reaches a given
-    /// step.</summary>
+    /// step. In a durable run, it can be a power loss.</summary>
     KillAtCommitStep,
 
     /// <summary>Traffic between the target and the other nodes is blocked. Clients still reach it.</summary>

@@ -22,4 +22,10 @@ internal interface IFaultTarget
 
     /// <summary>Called after a machine has lost power.</summary>
     void HasLostPower(SimMachine machine);
+
+    /// <summary>True if the fault model lets the machine lose synced writes now.</summary>
+    bool MayLoseRecords(SimMachine machine) => MayLoseMachine(machine);
+
+    /// <summary>Called before the files of a machine are corrupted.</summary>
+    void HasLostRecords(SimMachine machine) => HasLostPower(machine);
 }

@@ -47,6 +47,7 @@ internal sealed class SimulateCommand(TextWriter output)
         new VoterDiskSimulation(),
         new OperatorSimulation(),
         new DurableSimulation(),
+        new ClusterSimulation { IsDurable = false },
         new RecoverySimulation(),
         new DamageSimulation(),
         new CalmSimulation(),

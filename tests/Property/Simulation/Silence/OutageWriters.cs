@@ -1,7 +1,6 @@
 using System.Text;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.History;
-using KRaftSharp.Log;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Records;
@@ -20,13 +19,9 @@ internal sealed class OutageWriters : ClusterWorkload
     private const string All = "all";
     private const int PauseMs = 100;
 
-    // The records of the silence timeout, and a little more.
-    private const int MaxLost = 1500 / PauseMs;
-
     private static readonly TimeSpan WriteTimeout = TimeSpan.FromMilliseconds(500);
 
     private readonly SimClient _client;
-    private readonly Dictionary<PartitionId, List<(long Offset, string Value)>> _acknowledged = [];
     private int _running = 1;
 
     public OutageWriters(SimWorld world, IReadOnlyList<ClusterMachine> machines, Action<PartitionId, long> acknowledged)
@@ -42,11 +37,7 @@ internal sealed class OutageWriters : ClusterWorkload
 
     public override IReplicaObserver Observer { get; }
 
-    public override IEnumerable<(string Property, string What)> Broken() =>
-        from partition in _acknowledged
-        let lost = partition.Value.Except(RecordsOf(partition.Key)).Count()
-        where lost > MaxLost
-        select ("with acks=1, at most the records of 1.5 s are lost", $"{partition.Key} lost {lost}");
+    public override IEnumerable<(string Property, string What)> Broken() => [];
 
     protected override IEnumerable<string> PendingWork() => _running == 0 ? [] : ["the writers"];
 
@@ -88,21 +79,17 @@ internal sealed class OutageWriters : ClusterWorkload
 
     private async Task WriteAsync(PartitionId partition)
     {
-        List<(long, string)> acknowledged = _acknowledged[partition] = [];
         int leader = LeaderOf(partition);
         long lastMs = World.Scheduler.NowMs;
         for (int count = 0; !IsDraining; count++)
         {
-            Sent sent = History.Operations.Send(
-                $"{partition}", partition, $"{partition}-{count}",
-                partition.Topic == All ? Guarantees.Durable : Guarantees.None);
+            Sent sent = History.Operations.Send($"{partition}", partition, $"{partition}-{count}", Guarantees.Durable);
             IApiMessage? response = await _client.CallAsync(
                 leader, Request(partition, sent.Value), 7, $"{partition}", WriteTimeout);
             if (response is ProduceResponse
                 { Responses: [{ PartitionResponses: [{ ErrorCode: ErrorCode.None } result] }] })
             {
                 sent.Acknowledge(result.BaseOffset);
-                acknowledged.Add((result.BaseOffset, sent.Value));
                 lastMs = World.Scheduler.NowMs;
             }
             else
@@ -123,12 +110,4 @@ internal sealed class OutageWriters : ClusterWorkload
         0,
         Machines.Select(machine => machine.Image).MaxBy(image => image?.Provenance.EndOffset)?.Topics
             .Partition(id.Topic, id.Partition)?.Leader ?? 0);
-
-    private List<(long Offset, string Value)> RecordsOf(PartitionId id)
-    {
-        PartitionLog log = Machines[LeaderOf(id)].Node!.Replicas!.Get(new(id.Topic, id.Partition))!.Log;
-        List<(long, string)> records = [];
-        LogBatches.Visit(log, log.LogStartOffset, log.LogEndOffset, batch => records.AddRange(RecordTexts.Of(batch)));
-        return records;
-    }
 }

@@ -26,5 +26,9 @@ public sealed class ClusterTests
         SimulationAssert.Seeds(new DurableSimulation(), 1, FixedSeeds, minAcknowledged: 30);
 
     [Fact]
+    public void Cluster_WithoutFlushes_KeepsItsPromises() =>
+        SimulationAssert.Seeds(new ClusterSimulation { IsDurable = false }, 1, FixedSeeds, minAcknowledged: 30);
+
+    [Fact]
     public void Cluster_SameSeedTwice_GivesTheSameTrace() => SimulationAssert.Repeats(_simulation, 7);
 }

@@ -16,6 +16,7 @@ internal sealed class SimWorld
     {
         Scenario = scenario;
         IsVerbose = isVerbose;
+        Flushes = scenario.Seed / 2 % 4 != 3;
         Trace = new SimTrace();
         Scheduler = new SimScheduler(Trace);
         Rng = new Prng(scenario.Seed);
@@ -35,11 +36,17 @@ internal sealed class SimWorld
     /// <summary>True when the administrator moves replicas, too.</summary>
     public bool Reassigns { get; init; }
 
-    /// <summary>True with flush.messages=1, under which any machines may lose power at any time.</summary>
+    /// <summary>True if any machines may lose power at any time. That needs the default of flush.messages.</summary>
     public bool IsDurable { get; init; }
 
+    /// <summary>False if the nodes have turned flushing off. By default, that is so in a quarter of the runs.
+    /// A durable run always flushes.</summary>
+    public bool Flushes { get => field || IsDurable; init; }
+
     /// <inheritdoc cref="Disk.SimDisk.MinSharedFlushFiles"/>
-    public int MinSharedFlushFiles { get; init; } = int.MaxValue;
+    /// <remarks>Simulated clusters have few partitions, so their disks share a flush among far fewer files than real
+    /// ones.</remarks>
+    public int MinSharedFlushFiles => (Scenario.Seed % 3) switch { 0 => int.MaxValue, var files => (int)files };
 
     /// <summary>A planted fault of the disks: see <see cref="Disk.SimDisk.NeverSynced"/>.</summary>
     public string? NeverSynced { get; init; }

@@ -97,12 +97,43 @@ public sealed class AcksTests
     }
 
     [Fact]
-    public void AcksOne_FollowerLags_SucceedsAtOnce()
+    public void AcksOne_FollowerLagsBeyondTheRequestsTimeout_WaitsForIt()
     {
         _cluster.PauseReplication(3);
+        var produce = _cluster.Connect().Produce(acks: 1);
+        _cluster.Advance(Orders.TimeoutMs + 100);
+        Assert.Null(produce.Response);
 
-        Assert.Equal(ErrorCode.None, _cluster.Connect().Produce(acks: 1).Result().ErrorCode);
-        Assert.Equal(0, _cluster.Log(1).HighWatermark);
+        _cluster.ResumeReplication(3);
+        Assert.Equal(ErrorCode.None, produce.Result().ErrorCode);
+    }
+
+    [Fact]
+    public void AcksOne_BelowTheMinimum_WaitsForTheRemainingFollower()
+    {
+        ManualCluster cluster = new ManualCluster().WithOrders("min.insync.replicas=3");
+        cluster.Fence(3);
+        cluster.PauseReplication(2);
+        var produce = cluster.Connect().Produce(acks: 1);
+        cluster.Advance(1000);
+        Assert.Null(produce.Response);
+
+        cluster.ResumeReplication(2);
+        Assert.Equal((ErrorCode.None, 0), (produce.Result().ErrorCode, cluster.Log(1).HighWatermark));
+    }
+
+    [Theory]
+    [InlineData("kraftsharp.acks.leader.only=false", "kraftsharp.acks.leader.only=true", true)]
+    [InlineData("kraftsharp.acks.leader.only=true", "min.insync.replicas=2", true)]
+    [InlineData("kraftsharp.acks.leader.only=true", "kraftsharp.acks.leader.only=false", false)]
+    public void AcksOne_LeaderOnlyOnTheTopicOrElseTheBroker_WaitsForNoFollower(
+        string ofBroker, string ofTopic, bool isAcknowledged)
+    {
+        ManualCluster cluster = new ManualCluster(ofBroker).WithOrders(ofTopic);
+        cluster.PauseReplication(3);
+
+        Assert.Equal(isAcknowledged, cluster.Connect().Produce(acks: 1).Response is not null);
+        Assert.Null(cluster.Connect().Produce(acks: Orders.AcksAll).Response);
     }
 
     [Theory]

@@ -11,7 +11,7 @@ public sealed class BusyPartitionTests
         Partition partition = Assert.Single(cluster.Nodes[1].Replicas!.Partitions);
         cluster.Connect().Produce().Await();
         cluster.PauseReplication(2);
-        cluster.Connect().Produce(acks: 1).Await();
+        cluster.Connect().Produce(acks: 0);
 
         // The callback of this rejected append keeps the partition's strand busy.
         cluster.Run(() => partition.Append(default, leaderEpoch: 99, _ =>

@@ -5,7 +5,7 @@ using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Tests.Unit.Broker.Replication;
 
-/// <summary>flush.messages=1, with one broker whose flushes end when the test says so.</summary>
+/// <summary>The flush before an acknowledgement, with one broker whose flushes end when the test says so.</summary>
 public sealed class GroupCommitTests
 {
     private readonly ManualCluster _cluster = new("log.dirs=/a,/b");
@@ -13,6 +13,7 @@ public sealed class GroupCommitTests
 
     [Theory]
     [InlineData(1, 1, 1)]
+    [InlineData(1, 3, 3)]
     [InlineData(-1, 1, 1)]
     [InlineData(-1, 3, 1)]
     [InlineData(-1, 3, 3)]
@@ -75,9 +76,10 @@ public sealed class GroupCommitTests
     [Fact]
     public void Produce_ManyPartitions_FlushesALimitedNumberAtOnce()
     {
-        Start(1, replicas: 1, partitions: 20);
-        var produces = Enumerable.Range(0, 20).Select(i => _cluster.Connect().Produce(partition: i)).ToList();
-        Assert.Equal(2 * FlushSlots.MinCount, _flushes.Count); // for each of the two log directories
+        Start(1, replicas: 1, partitions: 3 * FlushSlots.Count);
+        var produces = Enumerable.Range(0, 3 * FlushSlots.Count)
+            .Select(i => _cluster.Connect().Produce(partition: i)).ToList();
+        Assert.Equal(2 * FlushSlots.Count, _flushes.Count); // for each of the two log directories
 
         produces.ForEach(_ => EndFlush());
         Assert.All(produces, produce => Assert.Equal(ErrorCode.None, produce.Result().ErrorCode));
@@ -117,7 +119,7 @@ public sealed class GroupCommitTests
     }
 
     private void Start(int slowBroker, int replicas = 3, int partitions = 1) =>
-        _cluster.WithOrders("flush.messages=1", partitions, replicas).Disks[slowBroker].OnFlush = path =>
+        _cluster.WithOrders("min.insync.replicas=1", partitions, replicas).Disks[slowBroker].OnFlush = path =>
         {
             if (!path.Contains(Orders.Name, StringComparison.Ordinal))
             {

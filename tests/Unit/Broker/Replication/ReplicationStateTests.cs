@@ -54,7 +54,7 @@ public sealed class ReplicationStateTests
     [Fact]
     public void HighWatermark_BelowMinIsr_Stands()
     {
-        _state.MinIsr = 2;
+        _state.Rules = new AckRules(MinIsr: 2);
         Lead(isr: [1]);
 
         Assert.False(_state.Appended(10, Lag + 1));
@@ -63,9 +63,24 @@ public sealed class ReplicationStateTests
     }
 
     [Fact]
+    public void Expansion_BelowMinIsr_NeedsTheRecordsThatAcksOneHasAcknowledged()
+    {
+        _state.Rules = new AckRules(MinIsr: 2);
+        Lead(isr: [1]);
+        _state.Appended(10, Lag + 1);
+        Assert.Equal((0, 10), (_state.HighWatermark, _state.AcksOneEnd));
+
+        _state.Fetched(_facts.Fetch(2, 9, Lag + 1), out _);
+        Assert.Null(_state.ProposeExpansion(2));
+
+        _state.Fetched(_facts.Fetch(2, 10, Lag + 1), out _);
+        Assert.NotNull(_state.ProposeExpansion(2));
+    }
+
+    [Fact]
     public void Shrink_WhileReplicasAreAdded_CommitsAloneOnlyOnceTheMetadataAllowsIt()
     {
-        _state.MinIsr = 2;
+        _state.Rules = new AckRules(MinIsr: 2);
         _state.BecomeLeader(ReplicaFacts.Assignment(1, 0, 0, 1, 2) with { UncountedReplicas = 2 }, 0, 0, 0);
         _state.Appended(10, 0);
 
@@ -79,7 +94,7 @@ public sealed class ReplicationStateTests
     [Fact]
     public void MinIsr_BeyondTheReplicas_MeansAllOfThem()
     {
-        _state.MinIsr = 5;
+        _state.Rules = new AckRules(MinIsr: 5);
         Lead(isr: [1, 2, 3]);
 
         Assert.Equal(3, _state.EffectiveMinIsr);

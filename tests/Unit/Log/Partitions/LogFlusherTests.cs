@@ -38,7 +38,22 @@ public sealed class LogFlusherTests : IDisposable
         await Log.FlushAsync();
 
         Assert.Contains($"flush {Folder}/partition.metadata", Disk.Calls);
-        Assert.Equal([$"sync {Folder}", "sync /a"], Disk.Calls.Where(static call => call.Split(' ')[0] == "sync"));
+        Assert.Equal(["sync /a", $"sync {Folder}"], Disk.Calls.Where(static call => call.Split(' ')[0] == "sync"));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task FlushOfRecords_InANewEpoch_WritesTheEpochFileOnlyAfterATruncation(bool truncates)
+    {
+        await _node.FillAsync();
+        byte[] before = Disk.ReadAllBytes($"{Folder}/leader-epoch-checkpoint");
+        Log.TruncateTo(truncates ? 50 : 60);
+        Log.AppendAsLeader(Batches.Ten(), leaderEpoch: 9);
+
+        await Log.FlushRecordsAsync();
+
+        Assert.Equal(truncates, !before.SequenceEqual(Disk.ReadAllBytes($"{Folder}/leader-epoch-checkpoint")));
     }
 
     [Fact]

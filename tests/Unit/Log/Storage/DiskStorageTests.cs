@@ -56,9 +56,10 @@ public sealed class DiskStorageTests : IDisposable
         Assert.Equal(2, log.RecoveryPoint);
 
         log.AppendAsLeader(_fixture.Batch(), leaderEpoch: 1);
+        log.RemovedTo = 1;
         await FlushShare.TryFlushAsync(shares[1..]);
         shares[1].Complete();
-        Assert.Equal(2, log.RecoveryPoint); // the new epoch has no checkpoint yet
+        Assert.Equal(2, log.RecoveryPoint); // the manifest is due too
     }
 
     [Fact]

@@ -23,11 +23,12 @@ public sealed class ConfigTableTests
     [Fact]
     public void Synonyms_OfTopicsAndGroups_AreBrokerConfigs() => Assert.All(
         TopicConfigs.All.All.Concat(GroupConfigs.All.All).SelectMany(key => key.Synonyms),
-        synonym => Assert.True(BrokerConfigs.All.TryGet(synonym.Name, out _), synonym.Name));
+        synonym => Assert.True(
+            BrokerConfigs.All.TryGet(synonym.Name, out _) || OwnConfigs.All.TryGet(synonym.Name, out _), synonym.Name));
 
     [Fact]
-    public void LogOptions_NothingSet_AreTheDefaults() => Assert.Equal(
-        new LogOptions(),
+    public void LogOptions_NothingSet_AreTheDefaultsWithAFlushOfEachRecord() => Assert.Equal(
+        new LogOptions { FlushMessages = 1 },
         TopicConfigs.ToLogOptions(new Dictionary<string, string>(), new Dictionary<string, string>()));
 
     [Fact]

@@ -50,7 +50,7 @@ public sealed class AppendTests
     [Fact]
     public void AcksOne_LeaderHasOfferedToStepDown_IsNotAcknowledged()
     {
-        _broker.Assign(leader: 1).Partition.Fitness.ResignedEpoch = 0;
+        _broker.Assign(leader: 1, isr: [1]).Partition.Fitness.ResignedEpoch = 0;
 
         Assert.Equal(ErrorCode.NotLeaderOrFollower, LoneBroker.Result(_broker.Produce(acks: 1)));
     }

@@ -20,7 +20,7 @@ public sealed class LeadershipTests
     {
         PartitionAppend write = _broker.Assign(leader: 2).Assign(leader: 1).Produce();
 
-        _broker.Partition.Assign(new PartitionAssignment(2, 0, 0, [1, 2], [1, 2]), minIsr: 1);
+        _broker.Partition.Assign(new PartitionAssignment(2, 0, 0, [1, 2], [1, 2]), new AckRules(MinIsr: 1));
 
         Assert.Null(LoneBroker.Result(write));
         _broker.FetchAs(2, 1);
@@ -95,7 +95,8 @@ public sealed class LeadershipTests
     public void Leader_HasLostTheVotersAndAFollowerNamesANewerEpoch_RejectsWrites()
     {
         _broker.Assign(leader: 1).Replicas.RenewLease(_broker.Time.NowMs - 2000, timeoutMs: 1000);
-        Assert.Equal(ErrorCode.None, LoneBroker.Result(_broker.Produce(acks: 1)));
+        PartitionAppend waiting = _broker.Produce(acks: 1);
+        Assert.Null(LoneBroker.Result(waiting));
         FetchRequest request = Orders.From(1);
         request.ReplicaId = 2;
         request.Topics[0].Partitions[0].CurrentLeaderEpoch = 1;
@@ -103,6 +104,7 @@ public sealed class LeadershipTests
         Assert.Equal(ErrorCode.UnknownLeaderEpoch, _broker.Fetch(request).Result().ErrorCode);
 
         Assert.Equal(ErrorCode.NotLeaderOrFollower, LoneBroker.Result(_broker.Produce(acks: 1)));
+        Assert.Equal(ErrorCode.NotLeaderOrFollower, LoneBroker.Result(waiting));
     }
 
     [Theory]

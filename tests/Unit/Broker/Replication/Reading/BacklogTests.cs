@@ -95,7 +95,7 @@ public sealed class BacklogTests
         _cluster.AddReplica(partition: 0);
         for (int i = 0; i < written; i++)
         {
-            _cluster.Connect().Produce(Orders.Batch(ValueBytes), acks: 1, partition: 1).Result();
+            _cluster.Connect().Produce(Orders.Batch(ValueBytes), acks: 0, partition: 1);
         }
 
         FetchRequest request = Orders.From(0, 0);

@@ -1,0 +1,74 @@
+using KRaftSharp.Broker.Replication.Fetching;
+using KRaftSharp.Protocol.Connections;
+using KRaftSharp.Protocol.Messages;
+using static KRaftSharp.Tests.Unit.Broker.Replication.Fetches;
+
+namespace KRaftSharp.Tests.Unit.Broker.Replication.Fetching;
+
+/// <summary>The flushes between a follower's fetches, each of which acknowledges the records before its offsets.
+/// </summary>
+public sealed class FollowerFlushTests
+{
+    private readonly LoneBroker _broker = new();
+
+    public FollowerFlushTests() => _broker.LogOptions = _broker.LogOptions with { FlushMessages = 1 };
+
+    [Fact]
+    public void Fetch_OneFlushIsLate_AcknowledgesTheOthersAndThatOneLater()
+    {
+        _broker.Assign(leader: 2).Assign(leader: 2, partition: 1).Respond();
+        List<TaskCompletionSource> flushes = _broker.HoldFlushes();
+        _broker.Respond(Records([0]), Records([0], partition: 1));
+        flushes[0].SetResult();
+        Assert.Empty(_broker.Peers.Open<FetchRequest>());
+
+        _broker.Time.Advance(20);
+        Assert.Equal([(0, 1)], Acknowledged());
+        Assert.Equal(20, _broker.SentFetch().Request.MaxWaitMs);
+        Assert.Equal([1], _broker.SentFetch().Request.ForgottenTopicsData.Single().Partitions);
+
+        flushes[1].SetResult();
+        _broker.Respond();
+        Assert.Equal([(1, 1)], Acknowledged());
+        Assert.Equal(500, _broker.SentFetch().Request.MaxWaitMs);
+    }
+
+    [Fact]
+    public void Replica_CatchesUp_FlushesOnlyWhenItReachesTheHighWatermark()
+    {
+        _broker.Assign(leader: 2, isr: [2]).Respond(Records([0], highWatermark: 2));
+        Assert.Equal((1, 0), (Acknowledged().Single().Offset, _broker.Log.RecoveryPoint));
+
+        _broker.Respond(Records([1], highWatermark: 2));
+        Assert.Equal(2, _broker.Log.RecoveryPoint);
+    }
+
+    [Fact]
+    public void Replica_CopiesMuch_FlushesFromTimeToTime()
+    {
+        _broker.Assign(leader: 2, isr: [2]);
+        List<long> points = [];
+        for (int offset = 0; offset < 4; offset++)
+        {
+            _broker.Respond(Records([offset], highWatermark: 100, valueBytes: FetchedPartition.MaxUnflushedBytes / 2));
+            points.Add(_broker.Log.RecoveryPoint);
+        }
+
+        Assert.Equal([0, 2, 2, 4], points);
+    }
+
+    [Fact]
+    public void Fetch_FullResponseTookLongToFlush_AsksForMore()
+    {
+        List<TaskCompletionSource> flushes = _broker.Assign(leader: 2).HoldFlushes();
+        _broker.Respond(Records([0], valueBytes: FetchWindow.MinBytes));
+
+        _broker.Time.Advance(50);
+        flushes.Single().SetResult();
+
+        Assert.Equal(2 * FetchWindow.MinBytes, _broker.SentFetch().Listed().Single().PartitionMaxBytes);
+    }
+
+    private IEnumerable<(int Partition, long Offset)> Acknowledged() =>
+        _broker.SentFetch().Listed().Select(static one => (one.Partition, one.FetchOffset));
+}

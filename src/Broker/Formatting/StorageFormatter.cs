@@ -25,7 +25,7 @@ public static class StorageFormatter
         foreach (string directory in layout.Directories.Where(each => each.IsUnformatted).Select(each => each.Path))
         {
             Uuid ownId = random.NextUuid(), directoryId = ownId;
-            storage.CreateDirectory(directory);
+            storage.CreateDurably(directory);
             using IDisposable held = NodeStorage.LockDirectory(storage, directory);
             if (directory == layout.Metadata.Path)
             {

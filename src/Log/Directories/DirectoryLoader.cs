@@ -85,7 +85,7 @@ internal sealed class DirectoryLoader(
             throw failure;
         }
 
-        _storage.CreateDirectory(path);
+        _storage.CreateDurably(path);
         Uuid id = MetaProperties.Read(_storage, path)?.LogDirectoryId ?? Uuid.Zero;
         _scans.Add(new DirectoryScan(_storage, manager.GetOrAddDirectory(path, id)));
     }

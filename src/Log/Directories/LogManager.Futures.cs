@@ -142,5 +142,9 @@ public sealed partial class LogManager
         }
 
         _checkpoints.WriteAll(directory);
+        if (current.CleanedTo >= 0)
+        {
+            _checkpoints.WriteCleanedTo(directory);
+        }
     }
 }

@@ -30,6 +30,7 @@ internal sealed class MetadataWorld
         Rng = new Prng(seed);
         _life = new SimContext(_scheduler, "node", 1);
         Storage = new SimStorage(_scheduler, _life, _disk, Rng.Fork());
+        Storage.CreateDurably(Root);
         Options = new RaftOptions
         {
             NodeId = 1,

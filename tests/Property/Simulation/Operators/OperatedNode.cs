@@ -1,4 +1,5 @@
 using KRaftSharp.Log;
+using KRaftSharp.Log.Storage;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Raft;
 using KRaftSharp.Quorum.Raft.Driver;
@@ -124,7 +125,7 @@ internal sealed class OperatedNode(SimWorld world, int id, Chart chart) : SimMac
 
     protected override void Launch(SimProcess process)
     {
-        process.Storage.CreateDirectory(Directory);
+        process.Storage.CreateDurably(Directory);
         if (chart.IsDynamic && !process.Storage.DirectoryExists($"{Directory}/{MetadataLog.DirectoryName}"))
         {
             BootstrapFile.Write(process.Storage, Directory, [], chart.InitialControllers(Id), 1, process.Time);

@@ -1,3 +1,4 @@
+using KRaftSharp.Log.Storage;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Raft;
@@ -107,7 +108,7 @@ internal sealed class QuorumMachine(SimWorld world, int id, QuorumSetup setup, Q
 
     protected override void Launch(SimProcess process)
     {
-        process.Storage.CreateDirectory(Directory);
+        process.Storage.CreateDurably(Directory);
         if (setup.IsDynamic && !process.Storage.DirectoryExists(Directory + "/__cluster_metadata-0"))
         {
             BootstrapFile.Write(

@@ -80,6 +80,13 @@ internal sealed class VoterDiskFaults(SimWorld world, QuorumMachine[] machines, 
         {
             file.Write(new byte[Math.Min(SimFile.SectorBytes, file.Length - at)], at);
         }
+        else if (path == StateFile)
+        {
+            // This file has no checksum, so a digit that becomes another digit is a known limit. This bit makes none.
+            Span<byte> changed = [0];
+            file.Read(changed, at);
+            file.Write([(byte)(changed[0] ^ 0x40)], at);
+        }
         else
         {
             file.FlipBits(1, random);

@@ -44,6 +44,7 @@ internal sealed class RecoveryCluster : IFaultTarget
                 ["metadata.log.dir"] = ClusterSetup.Directory,
                 ["log.dirs"] = LogDirectory,
                 ["log.flush.interval.messages"] = flushes ? "1" : "1000000",
+                ["kraftsharp.acks.leader.only"] = "true",
             },
         };
         _machines = [.. Enumerable.Range(0, _setup.MachineCount).Select(id => new ClusterMachine(world, id, _setup))];

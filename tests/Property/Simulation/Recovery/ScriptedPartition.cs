@@ -41,6 +41,7 @@ internal sealed class ScriptedPartition
                 ["metadata.log.dir"] = ClusterSetup.Directory,
                 ["log.dirs"] = LogDirectory,
                 ["log.flush.interval.messages"] = flushes ? "1" : "1000000",
+                ["kraftsharp.acks.leader.only"] = "true",
                 ["log.retention.ms"] = comparesClocks is null ? "-1" : "86400000",
                 ["log.retention.check.interval.ms"] = comparesClocks is null ? "300000" : "50",
                 ["replica.high.watermark.checkpoint.interval.ms"] = "3600000",

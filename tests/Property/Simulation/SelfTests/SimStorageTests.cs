@@ -17,9 +17,7 @@ public sealed class SimStorageTests
     {
         _life = new SimContext(_scheduler, "node", 1);
         _storage = new SimStorage(_scheduler, _life, _disk, new Prng(3));
-        _storage.CreateDirectory("/data/log");
-        _storage.SyncDirectory("/data");
-        _storage.SyncDirectory("/");
+        _storage.CreateDurably("/data/log");
     }
 
     [Fact]

@@ -1,6 +1,7 @@
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Records;
+using KRaftSharp.Testing;
 
 namespace KRaftSharp.Tests.Integration.Network;
 
@@ -39,9 +40,8 @@ public sealed class PipelineTests
         await connection.SendAsync(RawConnection.Encode(new MetadataRequest { Topics = [] }, MetadataVersion, 2));
 
         await connection.ReceiveAsync<MetadataResponse>(ApiKey.Metadata, MetadataVersion, 2);
-        ListOffsetsResponse offsets = await connection.CallAsync<ListOffsetsResponse>(RawTopics.LatestOf("quiet"), 7);
 
-        Assert.Equal(1, offsets.Topics[0].Partitions[0].Offset);
+        await WaitForEndAsync(connection, "quiet", 1);
     }
 
     [Fact]
@@ -79,9 +79,7 @@ public sealed class PipelineTests
             await connection.SendAsync(RawConnection.Encode(ProduceOf("bounded", acks: 0), 9, i));
         }
 
-        ListOffsetsResponse offsets = await connection.CallAsync<ListOffsetsResponse>(RawTopics.LatestOf("bounded"), 7);
-
-        Assert.Equal(Count, offsets.Topics[0].Partitions[0].Offset);
+        await WaitForEndAsync(connection, "bounded", Count);
     }
 
     [Fact]
@@ -132,6 +130,11 @@ public sealed class PipelineTests
 
         Assert.Null(await connection.ReceiveAsync());
     }
+
+    // Records with acks=0 become visible only after their flush.
+    private static Task WaitForEndAsync(RawConnection connection, string topic, long end) => Wait.UntilAsync(async () =>
+        (await connection.CallAsync<ListOffsetsResponse>(RawTopics.LatestOf(topic), 7)).Topics[0].Partitions[0].Offset
+        == end);
 
     private static ProduceRequest ProduceOf(string topic, short acks) =>
         RawTopics.ProduceOf(topic, Batch(), acks: acks);

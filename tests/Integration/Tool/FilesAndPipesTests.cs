@@ -113,27 +113,6 @@ public sealed class FilesAndPipesTests(ToolCluster cluster) : IDisposable
         }
     }
 
-    [Fact]
-    public async Task Produce_WithoutStandardInput_Ends()
-    {
-        Require.Shell();
-        string[] arguments =
-        [
-            "-c", "exec dotnet \"$@\" <&-", "sh", typeof(Cli.Tool).Assembly.Location, "produce", "nothing", "-b",
-            cluster.Bootstrap,
-        ];
-        using Process tool = Process.Start(new ProcessStartInfo("sh", arguments) { RedirectStandardError = true })!;
-        try
-        {
-            string summary = await tool.StandardError.ReadToEndAsync().WaitAsync(TimeSpan.FromMinutes(1));
-            Assert.StartsWith("0 records", summary);
-        }
-        finally
-        {
-            tool.Kill();
-        }
-    }
-
     // As Windows PowerShell writes files.
     private Task WriteAsync(string text) =>
         File.WriteAllTextAsync(_file, text.ReplaceLineEndings("\r\n"), Encoding.Unicode);

@@ -25,13 +25,12 @@ internal sealed class NativeCluster(string binary, int nodes, string tierUrl) : 
 
     public Task<string> RunAsync(params string[] arguments) => PipeAsync(null, arguments);
 
-    public Task<string> PipeAsync(string? input, params string[] arguments) => Shell.RunAsync(
-        binary, arguments, input, TimeSpan.FromMinutes(5), new Dictionary<string, string>(Login)
-        {
-            ["KRAFTSHARP_DATA"] = PathOf(),
-            ["KRAFTSHARP_BOOTSTRAP"] = Bootstrap,
-            ["KRAFTSHARP_COMMAND_CONFIG"] = File.Exists(ClientConfig) ? ClientConfig : "",
-        });
+    public Task<string> PipeAsync(string? input, params string[] arguments) => StartAsync(binary, arguments, input);
+
+    /// <summary>Checks that the tool ends without a descriptor 0. Only the native binary starts in that state, because
+    /// the .NET runtime refuses to.</summary>
+    public Task ProduceWithClosedInputAsync(string topic) =>
+        StartAsync("sh", ["-c", "exec \"$@\" <&-", "sh", binary, "produce", topic], input: null);
 
     public async Task<string[]> ReadAsync(string topic, string format = "%k\\t%s\\n") =>
         (await RunAsync("consume", topic, "--from-beginning", "--until-end", "--format", format))
@@ -58,6 +57,14 @@ internal sealed class NativeCluster(string binary, int nodes, string tierUrl) : 
         await RunAsync("restore", url, "--rename", $"{topic}=restored", "--execute");
         Flights.AssertSame(await ReadAsync("restored"));
     }
+
+    private Task<string> StartAsync(string program, string[] arguments, string? input) => Shell.RunAsync(
+        program, arguments, input, TimeSpan.FromMinutes(5), new Dictionary<string, string>(Login)
+        {
+            ["KRAFTSHARP_DATA"] = PathOf(),
+            ["KRAFTSHARP_BOOTSTRAP"] = Bootstrap,
+            ["KRAFTSHARP_COMMAND_CONFIG"] = File.Exists(ClientConfig) ? ClientConfig : "",
+        });
 
     private bool HasLocalRecords(string topic) => Enumerable.Range(1, nodes)
         .SelectMany(node => Directory.GetDirectories(PathOf($"{node}"), $"{topic}-*"))

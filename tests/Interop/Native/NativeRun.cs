@@ -52,6 +52,7 @@ internal sealed class NativeRun(NativeCluster cluster, NativeCluster source, str
         await cluster.PipeAsync(Order + "\n", "produce", "orders", "--format", "avro");
         await cluster.CreateHistoryAsync();
         await source.RunAsync("topics", "create", "flights", "--partitions", "3");
+        await source.ProduceWithClosedInputAsync("flights");
         await cluster.RunAsync(
             "mirror", "create", "old", "--source", source.Bootstrap, "--source-config", source.ClientConfig,
             "--topics", "flights");

@@ -16,6 +16,8 @@ namespace KRaftSharp.Broker.Node;
 /// <summary>Builds the options of each node component from the config.</summary>
 internal static class NodeOptionsFactory
 {
+    private const long SizeCheckIntervalMs = 5000;
+
     public static RaftOptions Raft(NodeConfig config, MetaProperties properties) => new()
     {
         NodeId = config.NodeId,
@@ -94,6 +96,7 @@ internal static class NodeOptionsFactory
         ReplicaSocketTimeoutMs = config.GetInt("replica.socket.timeout.ms"),
         CheckpointIntervalMs = config.GetLong("replica.high.watermark.checkpoint.interval.ms"),
         RetentionCheckIntervalMs = config.GetLong("log.retention.check.interval.ms"),
+        SizeCheckIntervalMs = config.IsSet("log.retention.check.interval.ms") ? long.MaxValue : SizeCheckIntervalMs,
         ProducerIdCheckIntervalMs = config.GetLong("producer.id.expiration.check.interval.ms"),
         FetchMaxBytes = config.GetInt("fetch.max.bytes"),
         HasRackAwareReads = ReplicaSelectorConfig.IsRackAware(config),

@@ -16,6 +16,7 @@ internal sealed class LogMaintenance : IDisposable
     private readonly List<ITimer> _timers = [];
     private readonly ResumePoints _resumePoints = new();
     private readonly Dictionary<string, Task> _retentionByDisk = [];
+    private readonly Dictionary<string, Task> _sizeLimitsByDisk = [];
 
     /// <param name="retry">Tries again to create the replicas that could not have their folder. It runs with each
     /// checkpoint.</param>
@@ -29,6 +30,7 @@ internal sealed class LogMaintenance : IDisposable
         ReplicationOptions options = settings.Options;
         Every(options.CheckpointIntervalMs, Checkpoint + retry + SaveResumePoints);
         Every(options.RetentionCheckIntervalMs, ApplyRetention + expireCuts);
+        Every(options.SizeCheckIntervalMs, ApplySizeLimits);
         Every(options.ProducerIdCheckIntervalMs, ExpireProducers);
         Every(Math.Max(1, options.ReplicaLagTimeMaxMs / 2), CheckReplicas);
     }
@@ -87,14 +89,25 @@ internal sealed class LogMaintenance : IDisposable
         where partition.Log.UnsavedBytes > 0
         select new CleanerTarget(partition.Log, partition.Post));
 
-    private void ApplyRetention()
+    private void ApplyRetention() => ApplyRetention(_partitions(), _retentionByDisk);
+
+    // Between two retention checks, a fast producer can write many times the size limit of its partition.
+    private void ApplySizeLimits() => ApplyRetention(
+        from partition in _partitions()
+        let options = partition.Log.Options
+        where options.LocalLimitBytes >= 0 && partition.Log.SizeBytes - options.RollBytes > options.LocalLimitBytes
+        select partition,
+        _sizeLimitsByDisk);
+
+    /// <param name="running">The job's last run on each disk.</param>
+    private void ApplyRetention(IEnumerable<Partition> partitions, Dictionary<string, Task> running)
     {
-        foreach (IGrouping<string, Partition> disk in _partitions().GroupBy(static one => one.LogDirectory))
+        foreach (IGrouping<string, Partition> disk in partitions.GroupBy(static one => one.LogDirectory))
         {
-            if (_retentionByDisk.GetValueOrDefault(disk.Key) is not { IsCompleted: false })
+            if (running.GetValueOrDefault(disk.Key) is not { IsCompleted: false })
             {
-                _retentionByDisk[disk.Key] = ApplyRetentionAsync(disk);
-                _retentionByDisk[disk.Key].OwnedBy(_services.OnStorageError);
+                running[disk.Key] = ApplyRetentionAsync(disk);
+                running[disk.Key].OwnedBy(_services.OnStorageError);
             }
         }
     }

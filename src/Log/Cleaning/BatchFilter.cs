@@ -27,6 +27,10 @@ internal sealed class BatchFilter(CleaningRound round) : IDisposable
     /// other replicas (<c>IReplicaSet</c>). Null if it has kept none.</summary>
     public RemovalLimit? Held { get; private set; }
 
+    /// <summary>The limit that would let a later round remove the first of the tombstones that have not expired.
+    /// </summary>
+    public RemovalLimit NextExpiry { get; private set; } = RemovalLimit.Never;
+
     /// <summary>Returns the bytes to write for a batch, or none to drop it. Valid until the next call.</summary>
     /// <exception cref="UncleanableLogException">The records are malformed.</exception>
     public ReadOnlySpan<byte> Filter(RecordBatchView batch)
@@ -58,11 +62,14 @@ internal sealed class BatchFilter(CleaningRound round) : IDisposable
 
         bool needsHorizon = (hasTombstones || isObsoleteMarker) && !batch.HasDeleteHorizon
             && round.NowMs != TimeExtensions.NothingExpiresMs;
-        return kept == count && !needsHorizon
-            ? batch.Bytes
-            : WithKept(
-                batch,
-                needsHorizon ? TimeExtensions.After(round.NowMs, round.DeleteRetentionMs) : batch.DeleteHorizonMs);
+        long? horizonMs =
+            needsHorizon ? TimeExtensions.After(round.NowMs, round.DeleteRetentionMs) : batch.DeleteHorizonMs;
+        if (hasTombstones && horizonMs >= 0 && horizonMs < NextExpiry.HorizonMs && !HasExpired(batch, out _))
+        {
+            NextExpiry = new RemovalLimit(batch.NextOffset, horizonMs.Value);
+        }
+
+        return kept == count && !needsHorizon ? batch.Bytes : WithKept(batch, horizonMs);
     }
 
     /// <summary>Notes that obsolete records stay. Later tombstones must then stay too.</summary>
@@ -70,15 +77,20 @@ internal sealed class BatchFilter(CleaningRound round) : IDisposable
 
     public void Dispose() => _builder.Dispose();
 
-    /// <summary>Returns true if a tombstone or an obsolete marker of this batch may be removed now.</summary>
-    private bool TryExpire(RecordBatchView batch)
+    private bool HasExpired(RecordBatchView batch, out long horizonMs)
     {
         // A follower can get a batch whose delete horizon the leader has set, before it has cleaned the batch itself.
         // So the batch must also lie below the dirty part. There an earlier round has removed what the tombstone
         // deletes, and a replica that begins to copy during this round does not need it.
         // A negative horizon is endless: it is a sum that has overflowed, in Kafka or in release 0.7.
-        if (batch.DeleteHorizonMs is not (>= 0 and long horizonMs) || horizonMs > round.NowMs
-            || batch.NextOffset > round.FirstDirtyOffset)
+        horizonMs = batch.DeleteHorizonMs ?? -1;
+        return horizonMs >= 0 && horizonMs <= round.NowMs && batch.NextOffset <= round.FirstDirtyOffset;
+    }
+
+    /// <summary>Returns true if a tombstone or an obsolete marker of this batch may be removed now.</summary>
+    private bool TryExpire(RecordBatchView batch)
+    {
+        if (!HasExpired(batch, out long horizonMs))
         {
             return false;
         }

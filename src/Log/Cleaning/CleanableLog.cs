@@ -31,7 +31,9 @@ internal static class CleanableLog
             bool isDirty = end > firstDirty;
             if (isDirty && segment.FirstTimestampMs is > 0 and { } firstMs)
             {
-                earliestMs = Math.Min(earliestMs, firstMs);
+                // If a producer replays old records, their timestamps must not have the whole log rewritten after
+                // each roll. Only the user's own max.compaction.lag.ms counts from them, as in Kafka.
+                earliestMs = Math.Min(earliestMs, options.HasFixedCompaction ? firstMs : segment.FilledSinceMs);
             }
 
             if (end > limit || (isDirty && options.MinCompactionLagMs > 0 && segment.MaxTimestampMs > newestMs))
@@ -45,7 +47,18 @@ internal static class CleanableLog
             firstUncleanable,
             BytesBetween(segments, long.MinValue, firstDirty),
             BytesBetween(segments, Math.Min(firstDirty, firstUncleanable), firstUncleanable),
-            earliestMs < nowMs - Math.Max(options.MaxCompactionLagMs, 0));
+            earliestMs < nowMs - options.CompactionDeadlineMs(isQuiet: active.SizeBytes == 0));
+    }
+
+    /// <summary>True if the active segment has had records for longer than its roll time. Any thread.</summary>
+    public static bool IsRollOverdue(this PartitionLog log, long nowMs) =>
+        log.Segments is [.., { SizeBytes: > 0 } active] && nowMs - active.FilledSinceMs > log.Options.RollMs;
+
+    /// <summary>Makes the records of the active segment cleanable. On the owner's strand.</summary>
+    public static Task RollAndFlushAsync(this PartitionLog log)
+    {
+        log.Roll();
+        return log.FlushAsync().AsTask();
     }
 
     /// <inheritdoc cref="Space.DirectorySpace.HasRoomToTidy"/>

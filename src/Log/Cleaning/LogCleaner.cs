@@ -142,6 +142,24 @@ public sealed class LogCleaner
 
     private static bool IsGone(PartitionLog log) => !log.Options.IsCompacted || log.IsOffline || log.IsClosed;
 
+    private static bool NeedsCleaning(CleanerTarget target, CleanableRange range, long nowMs) =>
+        HasRemovals(target, range, nowMs) || range.IsDue(target.Log.Options.MinCleanableDirtyRatio);
+
+    /// <summary>True if a cleaning would remove tombstones or markers from the clean part.</summary>
+    private static bool HasRemovals(CleanerTarget target, CleanableRange range, long nowMs)
+    {
+        LogState state = target.Log.State;
+        if (state.NextExpiry is null && range.CleanBytes > 0)
+        {
+            // After a start, nobody knows if the clean part has tombstones. By this time they all have expired.
+            state.NextExpiry = new RemovalLimit(
+                range.FirstDirtyOffset, TimeExtensions.After(nowMs, state.Options.DeleteRetentionMs));
+        }
+
+        RemovalLimit removals = target.RemovalsAt(nowMs);
+        return removals.Covers(state.HeldRemovals) || removals.Covers(state.NextExpiry);
+    }
+
     /// <summary>Forgets the failures of logs that need no cleaning any more, as after a deletion of records.</summary>
     private void ForgetSettled()
     {
@@ -225,9 +243,7 @@ public sealed class LogCleaner
                 }
 
                 CleanableRange range = log.MeasureCleanable(nowMs);
-                bool isReleased = log.State.HeldRemovals is { } held
-                    && target.RemovalsAt(nowMs).Covers(held.EndOffset, held.HorizonMs);
-                if (range.DirtyRatio > bestRatio && (isReleased || range.IsDue(log.Options.MinCleanableDirtyRatio)))
+                if ((NeedsCleaning(target, range, nowMs) || log.IsRollOverdue(nowMs)) && range.DirtyRatio > bestRatio)
                 {
                     best = target;
                     bestRatio = range.DirtyRatio;
@@ -243,13 +259,34 @@ public sealed class LogCleaner
         return best;
     }
 
-    /// <summary>Returns true if the cleaning completed.</summary>
+    /// <summary>Rolls a segment that is too old, and returns true if the log then needs no cleaning.</summary>
+    /// <remarks>Normally an append rolls it. In a log that gets no more appends, the values that its last tombstones
+    /// delete would stay permanently.</remarks>
+    private async Task<bool> RollsOnlyAsync(CleanerTarget target)
+    {
+        PartitionLog log = target.Log;
+        long nowMs = _services.Time.ExpiryClockMs();
+        if (!log.IsRollOverdue(nowMs))
+        {
+            return false;
+        }
+
+        await await target.RunAsync(() => log.IsClosed ? Task.CompletedTask : log.RollAndFlushAsync());
+        return !NeedsCleaning(target, log.MeasureCleanable(nowMs), nowMs);
+    }
+
+    /// <summary>Returns true if the cleaning completed, or the log only needed a roll.</summary>
     private async Task<bool> CleanAsync(
         CleanerTarget target, KeyOffsetMap map, SlicePacer pacer, CleanerOptions options)
     {
         PartitionLog log = target.Log;
         try
         {
+            if (await RollsOnlyAsync(target))
+            {
+                return true;
+            }
+
             var cleaning = new LogCleaning(target, map, pacer, _services.Time, CleanerBuffers.Of(options));
             if (await cleaning.RunAsync())
             {

@@ -31,8 +31,10 @@ internal sealed class LogCleaning(
     public async Task<bool> RunAsync()
     {
         long startedMs = time.MonotonicMs();
-        bool hasHeld = _log.State.HeldRemovals is not null;
+        bool hasHeld = _log.State.HeldRemovals is not null
+            || target.RemovalsAt(time.ExpiryClockMs()).Covers(_log.State.NextExpiry);
         _log.State.HeldRemovals = null;
+        _log.State.NextExpiry = null;
         (Task flush, CleaningStart start) = await target.RunAsync(Flush);
         await flush;
         if (await target.RunAsync(() => CleaningPlan.Make(_log, start, time.ExpiryClockMs())) is not { } plan)
@@ -118,8 +120,8 @@ internal sealed class LogCleaning(
         return true;
     }
 
-    /// <param name="hasHeld">True if an earlier round has kept tombstones or markers for other replicas. This round may
-    /// remove them, so it runs even if the log has no dirty part.</param>
+    /// <param name="hasHeld">True if an earlier round has kept tombstones or markers that this round may remove. It
+    /// then runs even if the log has no dirty part.</param>
     private async Task<bool> BuildMapAsync(bool hasHeld)
     {
         map.Reset(buffers.MapBytes, buffers.LoadFactor);
@@ -152,7 +154,7 @@ internal sealed class LogCleaning(
         List<LogSegment> segments = [.. Plan.Segments.TakeWhile(segment => segment.BaseOffset < round.EndOffset)];
         using var filter = new BatchFilter(round);
         foreach (LogSegment[] group in SegmentGroups.Of(
-            segments, Plan.Range.FirstUncleanableOffset, Plan.Options.SegmentBytes, Plan.Options.SegmentIndexBytes))
+            segments, Plan.Range.FirstUncleanableOffset, Plan.Options.RollBytes, Plan.Options.SegmentIndexBytes))
         {
             // If the disk has no room for the merged segment, clean the segments one by one. Merging frees no space,
             // and each of them may still fit.
@@ -169,6 +171,7 @@ internal sealed class LogCleaning(
         }
 
         _log.State.HeldRemovals = filter.Held;
+        _log.State.NextExpiry = filter.NextExpiry;
 
         // A skipped segment still has obsolete records, so the next round must collect the same keys.
         return MissingBytes is null;

@@ -1,18 +1,26 @@
 using KRaftSharp.Protocol.Compression;
 using KRaftSharp.Protocol.Records;
+using KRaftSharp.Protocol.Scheduling;
 
 namespace KRaftSharp.Log;
 
 /// <summary>The topic configs that apply to a log, with Kafka's defaults. Immutable and shared.</summary>
 public sealed record LogOptions
 {
+    private const long WeekMs = 7L * 24 * 60 * 60 * 1000;
+    private const int SegmentsPerLimit = 4;
+    private const int MinRollBytes = 1 << 20;
+
+    // Each closed segment of a tiered log becomes objects in the store, and an entry in the memory of every broker.
+    private const int MinTieredRollBytes = 8 << 20;
+
     public static LogOptions Default { get; } = new();
 
     /// <summary>segment.bytes.</summary>
     public int SegmentBytes { get; init; } = 1024 * 1024 * 1024;
 
     /// <summary>segment.ms: the age, by record timestamps, at which a segment rolls.</summary>
-    public long SegmentMs { get; init; } = 7L * 24 * 60 * 60 * 1000;
+    public long SegmentMs { get; init; } = WeekMs;
 
     /// <summary>segment.jitter.ms: the maximum random reduction of segment.ms, so that segments do not all roll at
     /// once.</summary>
@@ -25,7 +33,7 @@ public sealed record LogOptions
     public int SegmentIndexBytes { get; init; } = 10 * 1024 * 1024;
 
     /// <summary>retention.ms; negative for no limit.</summary>
-    public long RetentionMs { get; init; } = 7L * 24 * 60 * 60 * 1000;
+    public long RetentionMs { get; init; } = WeekMs;
 
     /// <summary>retention.bytes; negative for no limit.</summary>
     public long RetentionBytes { get; init; } = -1;
@@ -74,6 +82,32 @@ public sealed record LogOptions
     /// cleaning.</summary>
     public long DeleteRetentionMs { get; init; } = 24L * 60 * 60 * 1000;
 
+    /// <summary>True if the user has set segment.bytes. Otherwise a size limit makes the segments smaller.</summary>
+    public bool HasFixedSegmentBytes { get; init; }
+
+    /// <summary>True if the user has set segment.ms. Otherwise retention also rolls a segment whose first record has
+    /// expired.</summary>
+    public bool HasFixedSegmentMs { get; init; }
+
+    /// <summary>True if the user has set max.compaction.lag.ms or min.cleanable.dirty.ratio.</summary>
+    public bool HasFixedCompaction { get; init; }
+
+    /// <summary>The size that retention allows on the local disk; negative for no limit.</summary>
+    public long LocalLimitBytes => Tiering?.LocalRetentionBytes ?? (IsDeleted ? RetentionBytes : -1);
+
+    /// <summary>The effective size at which a segment rolls. Retention deletes only whole segments, so a log exceeds
+    /// its limit by up to this size.</summary>
+    public int RollBytes => HasFixedSegmentBytes || LocalLimitBytes < 0
+        ? SegmentBytes
+        : (int)Math.Min(
+            SegmentBytes, Math.Max(LocalLimitBytes / SegmentsPerLimit, IsTiered ? MinTieredRollBytes : MinRollBytes));
+
+    /// <summary>The age that a record can reach, or <see cref="long.MaxValue"/>. Retention counts from the newest
+    /// record of a segment, so the first one also stays for the time until the roll.</summary>
+    public long MaxRecordAgeMs => IsDeleted && RetentionMs >= 0
+        ? TimeExtensions.After(RetentionMs, HasFixedSegmentMs ? SegmentMs : Math.Min(SegmentMs, RetentionMs))
+        : long.MaxValue;
+
     /// <summary>The effective age at which a segment rolls.</summary>
     public long RollMs => IsCompacted && MaxCompactionLagMs > 0 ? Math.Min(MaxCompactionLagMs, SegmentMs) : SegmentMs;
 
@@ -93,5 +127,14 @@ public sealed record LogOptions
 
     public bool IsTiered => Tiering is not null;
 
-    internal int PreallocatedBytes => IsPreallocated ? SegmentBytes : 0;
+    internal int PreallocatedBytes => IsPreallocated ? RollBytes : 0;
+
+    /// <summary>Returns the age at which a record is compacted regardless of the dirty ratio.</summary>
+    /// <remarks>One tombstone in a large log never reaches that ratio, so in Kafka the deleted value stays permanently.
+    /// A log that is still written waits for at least a week, or a short segment.ms would have it rewritten all the
+    /// time.</remarks>
+    /// <param name="isQuiet">True if the log has had no write since its last roll.</param>
+    internal long CompactionDeadlineMs(bool isQuiet) => HasFixedCompaction
+        ? Math.Max(MaxCompactionLagMs, 0)
+        : Math.Min(MaxCompactionLagMs, isQuiet ? SegmentMs : Math.Max(SegmentMs, WeekMs));
 }

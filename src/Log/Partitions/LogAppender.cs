@@ -287,7 +287,7 @@ internal sealed class LogAppender(LogState log, LogFlusher flusher, LogTruncator
             return batch.LastOffset - active.BaseOffset > int.MaxValue;
         }
 
-        if (size > log.Options.SegmentBytes - batch.SizeBytes
+        if (size > log.Options.RollBytes - batch.SizeBytes
             || batch.LastOffset - active.BaseOffset > int.MaxValue
             || active.Offsets.IsFull(log.Options.SegmentIndexBytes)
             || active.Times.IsFull(log.Options.SegmentIndexBytes))
@@ -331,7 +331,13 @@ internal sealed class LogAppender(LogState log, LogFlusher flusher, LogTruncator
             }
 
             int position = active.SizeBytes;
-            active.Fresh.OnAppended(position, active.NextOffset, log.NowMs());
+            long nowMs = log.NowMs();
+            if (position == 0)
+            {
+                active.FirstAppendMs = nowMs;
+            }
+
+            active.Fresh.OnAppended(position, active.NextOffset, nowMs);
             foreach (BatchInfo batch in _stagedBatches)
             {
                 active.IndexBatch(batch, position, log.Options.IndexIntervalBytes);

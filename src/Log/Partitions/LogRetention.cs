@@ -33,6 +33,10 @@ internal sealed class LogRetention(LogState log, LogAppender appender, LogFlushe
     private TopicTieringOptions? LocalRules =>
         log.Options.Tiering is { } tiering && (!tiering.IsCopyDisabled || log.HasRemoteRecords) ? tiering : null;
 
+    /// <summary>The time for which records stay on the local disk; negative for no limit.</summary>
+    private long LocalRetentionMs =>
+        LocalRules?.LocalRetentionMs ?? (log.Options.IsDeleted ? log.Options.RetentionMs : -1);
+
     public bool AdvanceLogStartOffset(long offset)
     {
         log.ThrowIfOffline();
@@ -64,8 +68,7 @@ internal sealed class LogRetention(LogState log, LogAppender appender, LogFlushe
     /// </summary>
     public void ReadAges(long nowMs)
     {
-        (LogSegment[] segments, LogOptions options) = (log.Segments.All, log.Options);
-        long retentionMs = LocalRules?.LocalRetentionMs ?? (options.IsDeleted ? options.RetentionMs : -1);
+        (LogSegment[] segments, long retentionMs) = (log.Segments.All, LocalRetentionMs);
         int index = Math.Max(0, SegmentList.FindFloor(segments, log.StartOffset));
         while (retentionMs >= 0 && index < segments.Length && nowMs - LocalNewestMs(segments, index) > retentionMs)
         {
@@ -98,6 +101,7 @@ internal sealed class LogRetention(LogState log, LogAppender appender, LogFlushe
             }
         }
 
+        RollIfFirstRecordHasExpired(nowMs);
         return count;
 
         int Report(int segments, string rule, long value)
@@ -132,6 +136,17 @@ internal sealed class LogRetention(LogState log, LogAppender appender, LogFlushe
 
         log.Swap?.Finish();
         return log.Guard(rules);
+    }
+
+    /// <summary>A segment expires with its newest record. If a topic keeps records for an hour and gets one each
+    /// minute, its active segment would keep them all for the week of segment.ms.</summary>
+    private void RollIfFirstRecordHasExpired(long nowMs)
+    {
+        if (!log.Options.HasFixedSegmentMs && LocalRetentionMs >= 0 && log.Segments.All is [.., var active]
+            && KnowsAge(active) && nowMs - active.FilledSinceMs > LocalRetentionMs && active.SizeBytes > 0)
+        {
+            appender.RollTo(log.EndOffset);
+        }
     }
 
     private int DeleteBelowLogStart()

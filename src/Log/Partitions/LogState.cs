@@ -113,6 +113,10 @@ internal sealed class LogState
     /// </summary>
     public RemovalLimit? HeldRemovals { get; set; }
 
+    /// <summary>The limit that lets the cleaner remove the next tombstone of the clean part. Null if that is unknown.
+    /// </summary>
+    public RemovalLimit? NextExpiry { get; set; }
+
     /// <summary>The copy of the last move between directories, or null.</summary>
     public PartitionLog? Future { private get; set; }
 

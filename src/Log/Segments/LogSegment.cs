@@ -47,6 +47,15 @@ internal sealed class LogSegment : IDisposable
     /// <summary>The max timestamp of the first batch; null when it is empty.</summary>
     public long? FirstTimestampMs => Loaded._firstTimestampMs;
 
+    /// <summary>The time of the first append, if this process has made it. Otherwise 0. Any thread.</summary>
+    public long FirstAppendMs { private get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
+    /// <summary>The time since which the segment has had records. A producer can write old timestamps, so these count
+    /// only for a segment from before the start.</summary>
+    public long FilledSinceMs => FirstAppendMs > 0
+        ? FirstAppendMs
+        : Math.Min(FirstTimestampMs is > 0 and long firstMs ? firstMs : long.MaxValue, CreatedMs);
+
     /// <summary>The last offset and the leader epoch of the last batch. The epoch is -1 without one.</summary>
     public (long Offset, int Epoch) LastBatch => Loaded._lastBatch;
 

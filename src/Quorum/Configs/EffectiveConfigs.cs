@@ -47,8 +47,9 @@ public sealed class EffectiveConfigs(IReadOnlyDictionary<string, string> staticC
             : InheritedTopicValue(configs, key).Value);
     }
 
-    public LogOptions LogOptionsOf(ConfigsImage configs, string topic) =>
-        TopicConfigs.ToLogOptions(name => TopicValue(configs, topic, name));
+    public LogOptions LogOptionsOf(ConfigsImage configs, string topic) => TopicConfigs.ToLogOptions(
+        name => TopicValue(configs, topic, name),
+        name => IsSet(configs, configs.For(ConfigResource.Topic(topic)), name));
 
     public bool IsUncleanElectionEnabled(ConfigsImage configs, string topic) =>
         bool.TryParse(TopicValue(configs, topic, "unclean.leader.election.enable"), out bool isEnabled) && isEnabled;
@@ -163,6 +164,12 @@ public sealed class EffectiveConfigs(IReadOnlyDictionary<string, string> staticC
                 [new(key.Name, Shown(key, value), ConfigSource.ClientMetrics)])
             : new ConfigEntry(key, key.Default, ConfigSource.Default, false, []));
     }
+
+    /// <summary>True if the user has set a topic config, on the topic or under one of its names on the broker.
+    /// </summary>
+    internal bool IsSet(ConfigsImage configs, IReadOnlyDictionary<string, string> overrides, string name) =>
+        overrides.ContainsKey(name) || TopicConfigs.All[name].Synonyms.Any(
+            synonym => Broker(configs, BrokerConfigs.All[synonym.Name]).Source != ConfigSource.Default);
 
     private static ConfigKey Undeclared(string name) =>
         new(name, ConfigType.Unknown, null, null, "");

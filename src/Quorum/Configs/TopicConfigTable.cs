@@ -86,7 +86,8 @@ internal static class TopicConfigTable
             "Maximum jitter subtracted from segment.ms, so that segments do not all roll together.")
         { Synonyms = [new("log.roll.jitter.ms"), new("log.roll.jitter.hours", 3600000)] },
         new("segment.ms", ConfigType.Long, "604800000", new ConfigValidator.Range(1, null),
-            "Age at which a segment rolls even if it is not full.")
+            "Age at which a segment rolls even if it is not full. Unless it is set, a segment also rolls when its "
+            + "first record is older than the retention.")
         { Synonyms = [new("log.roll.ms"), new("log.roll.hours", 3600000)] },
         BrokerConfigs.Inherit("unclean.leader.election.enable", "unclean.leader.election.enable"),
         .. SchemaValidation.Keys,

@@ -37,8 +37,10 @@ public static class TopicConfigs
         IReadOnlyDictionary<string, string> overrides, IReadOnlyDictionary<string, string> brokerConfigs)
     {
         EffectiveConfigs configs = new(brokerConfigs, -1);
-        return ToLogOptions(name =>
-            ConfigValue.Normalize(All[name], configs.Topic(Metadata.ConfigsImage.Empty, overrides, All[name]).Value));
+        Metadata.ConfigsImage none = Metadata.ConfigsImage.Empty;
+        return ToLogOptions(
+            name => ConfigValue.Normalize(All[name], configs.Topic(none, overrides, All[name]).Value),
+            name => configs.IsSet(none, overrides, name));
     }
 
     /// <summary>Validates topic configs. Returns Kafka's error message or null.</summary>
@@ -63,7 +65,7 @@ public static class TopicConfigs
         return ValidateTogether(ConfigValue.Normalize(All, configs));
     }
 
-    internal static LogOptions ToLogOptions(Func<string, string?> value)
+    internal static LogOptions ToLogOptions(Func<string, string?> value, Func<string, bool> isSet)
     {
         IReadOnlyList<string> cleanup = ConfigValue.ParseList(value("cleanup.policy") ?? "");
         CompressionCodec? codec = value("compression.type") switch
@@ -79,7 +81,9 @@ public static class TopicConfigs
         return new LogOptions
         {
             SegmentBytes = Int(value("internal.segment.bytes") ?? value("segment.bytes")),
+            HasFixedSegmentBytes = isSet("internal.segment.bytes") || isSet("segment.bytes"),
             SegmentMs = Long(value("segment.ms")),
+            HasFixedSegmentMs = isSet("segment.ms"),
             SegmentJitterMs = Long(value("segment.jitter.ms")),
             IndexIntervalBytes = Int(value("index.interval.bytes")),
             SegmentIndexBytes = Int(value("segment.index.bytes")),
@@ -106,6 +110,7 @@ public static class TopicConfigs
             MinCleanableDirtyRatio = double.Parse(value("min.cleanable.dirty.ratio")!, CultureInfo.InvariantCulture),
             MinCompactionLagMs = Long(value("min.compaction.lag.ms")),
             MaxCompactionLagMs = Long(value("max.compaction.lag.ms")),
+            HasFixedCompaction = isSet("max.compaction.lag.ms") || isSet("min.cleanable.dirty.ratio"),
             DeleteRetentionMs = Long(value("delete.retention.ms")),
             FlushMessages = Long(value("flush.messages")),
             FlushMs = Long(value("flush.ms")),

@@ -47,6 +47,9 @@ public sealed record ReplicationOptions
     /// <summary>log.retention.check.interval.ms.</summary>
     public long RetentionCheckIntervalMs { get; init; } = 300_000;
 
+    /// <summary>The interval in which logs that have outgrown their size limit get an early retention check.</summary>
+    public long SizeCheckIntervalMs { get; init; } = long.MaxValue;
+
     /// <summary>producer.id.expiration.check.interval.ms.</summary>
     public long ProducerIdCheckIntervalMs { get; init; } = 600_000;
 

@@ -46,7 +46,7 @@ internal sealed class TieringRoutes(AdminServices services)
         TieringLimits? limits =
             tiering is not null && call.Caller.Allows(AclOperation.DescribeConfigs, AclResourceType.Topic, topic.Name)
                 ? new(
-                    tiering.LocalRetentionMs, tiering.LocalRetentionBytes, log.SegmentMs, log.SegmentBytes,
+                    tiering.LocalRetentionMs, tiering.LocalRetentionBytes, log.SegmentMs, log.RollBytes,
                     tiering.CopyLagMs, tiering.CopyLagBytes)
                 : null;
         return AdminResponse.Ok(

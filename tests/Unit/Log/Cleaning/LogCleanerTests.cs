@@ -2,12 +2,15 @@ using KRaftSharp.Log;
 using KRaftSharp.Log.Cleaning;
 using KRaftSharp.Log.Integrity;
 using KRaftSharp.Protocol;
+using KRaftSharp.Tests.Unit.Log.Partitions;
 using static KRaftSharp.Tests.Unit.Log.MemoryLogs;
 
 namespace KRaftSharp.Tests.Unit.Log.Cleaning;
 
 public sealed class LogCleanerTests : IDisposable
 {
+    private const long DayMs = 86_400_000;
+
     private static readonly LogOptions Compacted = new() { IsCompacted = true };
     private static readonly CleanerOptions Eager = new() { BackoffMs = 10 };
 
@@ -17,6 +20,13 @@ public sealed class LogCleanerTests : IDisposable
     private PartitionLog Log => _node.Log;
 
     private WatchedDisk Disk => _node.Disk;
+
+    /// <summary>The base offsets of the batches that have a record.</summary>
+    private List<long> KeptOffsets => _node.Offsets.FindAll(offset =>
+    {
+        using LogReadResult read = Log.Read(offset, 1, Log.LogEndOffset, minOneBatch: true);
+        return Batches.View(read.Records.ToArray()).RecordCount > 0;
+    });
 
     public void Dispose() => _node.Dispose();
 
@@ -83,6 +93,96 @@ public sealed class LogCleanerTests : IDisposable
         _node.Clock.Advance(Eager.BackoffMs);
 
         Assert.Empty(_cleaned);
+    }
+
+    [Theory]
+    [InlineData("max.compaction.lag.ms=2000", 2000, true)]
+    [InlineData("segment.ms=2000", 2000, true)]
+    [InlineData("", 7 * DayMs, true)]
+    [InlineData("segment.ms=2000~min.cleanable.dirty.ratio=0.5", 2000, false)]
+    [InlineData("segment.ms=2000~max.compaction.lag.ms=9223372036854775807", 2000, false)]
+    public async Task Cleaner_QuietLogHasOneTombstone_ErasesTheValueInTime(string config, long limitMs, bool erases)
+    {
+        await WriteDeletedKeyAsync(config);
+
+        await RunAfterAsync(limitMs - 100);
+        Assert.Equal([0, 1, 2], KeptOffsets);
+        await RunAfterAsync(200);
+
+        Assert.Equal(erases ? [1, 2] : [0, 1, 2], KeptOffsets);
+    }
+
+    [Fact]
+    public async Task Cleaner_NodeHasRestarted_CountsTheAgeFromTheFirstRecord()
+    {
+        await WriteDeletedKeyAsync("");
+        LogOptions options = Log.Options;
+
+        await _node.RestartAsync(isClean: true, () => _node.Clock.Advance(8 * DayMs));
+        _node.Assign(options).SetHighWatermark(3);
+        await RunAfterAsync(0);
+
+        Assert.Equal([1, 2], KeptOffsets);
+    }
+
+    [Fact]
+    public async Task Cleaner_BusyLogWithOldTimestamps_WaitsForItsRatioForAWeek()
+    {
+        _node.Clock.Advance(30 * DayMs);
+        await WriteDeletedKeyAsync("segment.ms=2000");
+        Log.Roll();
+
+        foreach ((long waitMs, int first) in new[] { (6 * DayMs, 0), (2 * DayMs, 1) })
+        {
+            _node.Clock.Advance(waitMs);
+            Log.Roll();
+            _node.Append(Batches.Keyed("other"));
+            await RunAfterAsync(0);
+            Assert.Equal(first, KeptOffsets[0]);
+        }
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Cleaner_QuietLogsTombstoneExpires_RemovesItAndThenRests(bool restarts)
+    {
+        await WriteDeletedKeyAsync("max.compaction.lag.ms=2000");
+        await RunAfterAsync(3000);
+        if (restarts)
+        {
+            LogOptions options = Log.Options;
+            await _node.RestartAsync(isClean: true);
+            _node.Assign(options).SetHighWatermark(3);
+            await RunAfterAsync(0);
+        }
+
+        await RunAfterAsync(DayMs - 1000);
+        Assert.Equal([1, 2], KeptOffsets);
+        await RunAfterAsync(2000);
+        Assert.Equal([1], KeptOffsets);
+
+        await RunAfterAsync(2 * DayMs);
+        await RunAfterAsync(2 * DayMs);
+        Assert.Equal(2, _cleaned.Count);
+    }
+
+    /// <summary>Writes a large clean part, and a tombstone for its first key into the active segment.</summary>
+    private async Task WriteDeletedKeyAsync(string config)
+    {
+        _node.Assign(LogLimitTests.OptionsOf($"cleanup.policy=compact~{config}"));
+        _node.Append(Batches.Keyed("alice"), Batches.Keyed("bob", 1000));
+        Assert.True(await _node.CleanAsync());
+        _node.Append(Batches.Keyed("alice", valueBytes: null));
+    }
+
+    private async Task RunAfterAsync(long waitMs)
+    {
+        _node.Clock.Advance(waitMs);
+        await Log.FlushAsync();
+        LogCleaner cleaner = Start(Eager, _node.Target);
+        _node.Clock.Advance(2 * Eager.BackoffMs);
+        await cleaner.StopAsync();
     }
 
     private async Task<LogCleaner> RunAsync(CleanerOptions options, CleanerTarget target)

@@ -1,4 +1,5 @@
 using System.Globalization;
+using KRaftSharp.Log;
 using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Metadata;
 
@@ -24,4 +25,7 @@ internal sealed class GroupConfigReader(EffectiveConfigs configs, Func<MetadataI
         ConfigValue.ParseList(Text(groupId, name) ?? "");
 
     public string? Text(string groupId, string name) => configs.GroupValue(image().Configs, groupId, name);
+
+    /// <summary>Returns the effective configs of a topic that a group reads.</summary>
+    public LogOptions OfTopic(string topic) => configs.LogOptionsOf(image().Configs, topic);
 }

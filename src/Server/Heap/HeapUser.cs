@@ -9,7 +9,7 @@ namespace KRaftSharp.Server.Heap;
 /// <param name="BytesEach">An estimate, because the runtime cannot tell who owns an object.</param>
 internal sealed record HeapUser(string Noun, long Count, int BytesEach, string Remedy)
 {
-    private const string FewerGroups = "Delete unused groups, reuse group ids, or lower offsets.retention.minutes.";
+    private const string FewerGroups = "Delete unused groups, reuse group ids, or set offsets.retention.minutes.";
     private const string FewerSegments = "Raise segment.bytes and segment.ms, or shorten the retention.";
 
     public long Bytes => Count * BytesEach;

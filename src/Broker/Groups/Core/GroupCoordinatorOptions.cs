@@ -19,6 +19,9 @@ internal sealed record GroupCoordinatorOptions
 
     public long OffsetsRetentionMs { get; init; } = 7L * 24 * 60 * MsPerMinute;
 
+    /// <summary>True if an offset also stays for as long as its topic can keep a record.</summary>
+    public bool OffsetsOutliveRecords { get; init; }
+
     public long OffsetsRetentionCheckMs { get; init; } = 600_000;
 
     public bool HasAuthorizer { get; init; }
@@ -47,6 +50,7 @@ internal sealed record GroupCoordinatorOptions
         MaxSize = config.GetInt("group.max.size"),
         OffsetMetadataMaxBytes = config.GetInt("offset.metadata.max.bytes"),
         OffsetsRetentionMs = config.GetLong("offsets.retention.minutes") * MsPerMinute,
+        OffsetsOutliveRecords = !config.IsSet("offsets.retention.minutes"),
         OffsetsRetentionCheckMs = config.GetLong("offsets.retention.check.interval.ms"),
         ConsumerMaxSize = config.GetInt("group.consumer.max.size"),
         StreamsMaxSize = config.GetInt("group.streams.max.size"),

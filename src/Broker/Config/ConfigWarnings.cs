@@ -28,6 +28,12 @@ internal static class ConfigWarnings
             }
         }
 
+        foreach (string key in IgnoredKeys.ReadByControllers.Where(IsChangedOnBroker))
+        {
+            yield return $"configuration {key} has no effect on a node that is only a broker: "
+                + "it must be in the files of the controllers";
+        }
+
         if (!AuthorizerOptions.From(config).IsEnabled)
         {
             foreach (string key in new[] { OwnConfigs.SuperUsers, OwnConfigs.AllowWithoutAcl }.Where(config.IsSet))
@@ -57,5 +63,8 @@ internal static class ConfigWarnings
                     + "in listeners has that port: the controller is unreachable unless the port is forwarded";
             }
         }
+
+        bool IsChangedOnBroker(string key) => !config.IsController && config.IsSet(key)
+            && ConfigValue.Normalize(BrokerConfigs.All[key], config.Properties[key]) != BrokerConfigs.All[key].Default;
     }
 }

@@ -84,6 +84,15 @@ internal static class IgnoredKeys
         "principal.builder.class",
     ];
 
+    /// <summary>The keys that only a controller reads from its file, although they seem to concern brokers.</summary>
+    public static readonly string[] ReadByControllers =
+    [
+        "auto.leader.rebalance.enable", "leader.imbalance.check.interval.seconds", "unclean.leader.election.enable",
+        "unclean.leader.election.interval.ms", "controller.quota.window.num", "controller.quota.window.size.seconds",
+        "delegation.token.expiry.check.interval.ms", "delegation.token.expiry.time.ms",
+        "delegation.token.max.lifetime.ms", "metadata.max.idle.interval.ms",
+    ];
+
     /// <summary>Returns the reason why a key has no effect on this node, or null if it has one.</summary>
     public static string? ReasonFor(NodeConfig config, string key)
     {

@@ -4,6 +4,7 @@ using KRaftSharp.Log.Conditions;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Scheduling;
+using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Controller.State;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Quorum.Raft;
@@ -311,6 +312,7 @@ internal sealed class BrokerLifecycle : IMetadataSubscriber, IDisposable
             WantShutDown = _phase == Phase.ShuttingDown,
             OfflineLogDirs = [.. _identity.Directories.Offline],
             CordonedLogDirs = _identity.Directories.CordonedIds is { } cordoned ? [.. cordoned] : null,
+            UnknownTags = OwnMessages.FileSettings.ToFields(FileSettings.OfBroker(_config.Properties)),
         };
         _offlineSent = request.OfflineLogDirs.Count;
         return request;

@@ -2,6 +2,7 @@ using System.Globalization;
 using KRaftSharp.Broker.Config;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
+using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Topics;
 
 namespace KRaftSharp.Broker.Peers;
@@ -9,8 +10,6 @@ namespace KRaftSharp.Broker.Peers;
 /// <summary>The settings of the cluster's own topics, whichever request creates them. Thread-safe.</summary>
 internal sealed class TopicDefaults(NodeConfig config, BrokerConnections peers)
 {
-    public const string ReplicasKey = "default.replication.factor";
-
     /// <summary>The number of partitions or replicas in a request that leaves the choice to the cluster.</summary>
     public const int Unset = -1;
 
@@ -43,7 +42,8 @@ internal sealed class TopicDefaults(NodeConfig config, BrokerConnections peers)
             TopicNames.RemoteLogMetadata when TieringOptions.IsEnabled(config) =>
                 OfCatalog(CatalogOptions.From(config), brokers),
             SchemasTopic.Name => PeerMessages.NewTopic(
-                name, partitions: 1, Math.Max(Math.Min(SchemaReplicas, brokers), config.GetInt(ReplicasKey)),
+                name, partitions: 1,
+                (int)Math.Max(Math.Min(SchemaReplicas, brokers), config.TryGetLong(FileSettings.Replicas) ?? 1),
                 Compacted, CleanElections),
             _ => null,
         };
@@ -123,7 +123,7 @@ internal sealed class TopicDefaults(NodeConfig config, BrokerConnections peers)
         Math.Max(ofController, Of(SchemasTopic.Name, config, peers.Image.Cluster.Brokers.Count)!.ReplicationFactor);
 
     /// <summary>Returns the default replication factor of the controller, which can differ from this node's. It is
-    /// found by validating the creation of a topic. If that fails, returns this node's own setting.</summary>
+    /// found by validating the creation of a topic. If that fails, returns what this node expects.</summary>
     public async Task<int> ReplicasAsync()
     {
         CreateTopicsRequest trial =
@@ -133,7 +133,7 @@ internal sealed class TopicDefaults(NodeConfig config, BrokerConnections peers)
             .SendAsync<CreateTopicsResponse>(NearestBroker(), trial);
         return response is { Topics: [{ ErrorCode: ErrorCode.None } result] }
             ? result.ReplicationFactor
-            : config.GetInt(ReplicasKey);
+            : new NewTopicDefaults(new EffectiveConfigs(config.Properties, config.NodeId), peers.Image).Replicas;
     }
 
     /// <summary>Returns the broker through which this node creates topics, or -1.</summary>

@@ -34,6 +34,9 @@ public static class OwnMessages
            select new OwnMessage<IntroductionData>(carrier, 10_100, OwnRight.OfCarrier, Schema<IntroductionData>()),
     ];
 
+    public static readonly OwnMessage<FileSettingsData> FileSettings =
+        new(ApiKey.BrokerHeartbeat, 10_100, OwnRight.OfCarrier, Schema<FileSettingsData>());
+
     public static readonly OwnMessage<long?> RemovedTo =
         new(ApiKey.Fetch, 10_000, OwnRight.OfCarrier, Number);
 
@@ -163,7 +166,7 @@ public static class OwnMessages
     public static IReadOnlyList<OwnMessage> All { get; } =
     [
         AcceptLoss, TierIncarnation, Founding, StopNotice, WritesDuringMoves, GrowthConsent,
-        ShareWriter, ShareTruncation, ValidationTrial,
+        ShareWriter, ShareTruncation, ValidationTrial, FileSettings,
         Pulse, PulseConnected, PulseResponded, Amnesia, CommittedOffset, Handover, DirReport, LogReports, MirrorChange,
         WriteCheck, CopyQuery, Restore, Outage, Health, MirrorStatus, MirrorCommand, MirrorForward, Tiers, StrayBytes,
         OfflinePartitions, UserRemoval, UserLogins, OffsetReset, OffsetCopy, CommitActivity, Clock, Verify, NodeSample,

@@ -105,8 +105,8 @@ internal static class BrokerConfigTable
         { UpdateMode = UpdateMode.PerBroker },
         new("create.topic.policy.class.name", ConfigType.Class, null, null,
             "A class that checks new topics."),
-        new("default.replication.factor", ConfigType.Int, "1", null,
-            "Default replication factor of new topics."),
+        new("default.replication.factor", ConfigType.Int, null, null,
+            "Default replication factor of new topics. Without it, they get offsets.topic.replication.factor."),
         new("delegation.token.expiry.check.interval.ms", ConfigType.Long, "3600000",
             new ConfigValidator.Range(1, null),
             "Interval between checks for expired delegation tokens."),
@@ -350,7 +350,9 @@ internal static class BrokerConfigTable
         { UpdateMode = UpdateMode.ClusterWide },
         new("log.cleaner.max.compaction.lag.ms", ConfigType.Long, "9223372036854775807",
             new ConfigValidator.Range(1, null),
-            "Maximum time before a record becomes eligible for compaction.")
+            "Maximum time before a record becomes eligible for compaction. If neither this nor the minimum "
+            + "uncompacted fraction is set, the limit is the roll time of a segment, or at least a week in a log that "
+            + "still gets records.")
         { UpdateMode = UpdateMode.ClusterWide },
         new("log.cleaner.min.cleanable.ratio", ConfigType.Double, "0.5", new ConfigValidator.Range(0, 1),
             "Minimum uncompacted fraction of a log that triggers compaction.")
@@ -424,7 +426,7 @@ internal static class BrokerConfigTable
             "Maximum retained size of a partition; -1 means no limit.")
         { UpdateMode = UpdateMode.ClusterWide },
         new("log.retention.check.interval.ms", ConfigType.Long, "300000", new ConfigValidator.Range(1, null),
-            "Interval between retention checks."),
+            "Interval between retention checks. Unless it is set, size limits are checked every five seconds."),
         new("log.retention.hours", ConfigType.Int, "168", null,
             "Retention time in hours. log.retention.minutes and log.retention.ms override it."),
         new("log.retention.minutes", ConfigType.Int, null, null,
@@ -443,7 +445,8 @@ internal static class BrokerConfigTable
             "Age in milliseconds at which a segment rolls.")
         { UpdateMode = UpdateMode.ClusterWide },
         new("log.segment.bytes", ConfigType.Int, "1073741824", new ConfigValidator.Range(1048576, null),
-            "Size at which a segment rolls.")
+            "Size at which a segment rolls. Unless it is set, a segment also rolls at a quarter of the size limit of "
+            + "its partition.")
         { UpdateMode = UpdateMode.ClusterWide },
         new("log.segment.delete.delay.ms", ConfigType.Long, "60000", new ConfigValidator.Range(0, null),
             "Delay before the files of a deleted segment are removed.")
@@ -498,7 +501,8 @@ internal static class BrokerConfigTable
         new("metrics.sample.window.ms", ConfigType.Long, "30000", new ConfigValidator.Range(1, null),
             "Duration of one metrics sample."),
         new("min.insync.replicas", ConfigType.Int, "1", new ConfigValidator.Range(1, null),
-            "Minimum number of in-sync replicas for acks=all. With fewer, these writes are rejected.")
+            "Minimum number of in-sync replicas for acks=all. With fewer, these writes are rejected. A new cluster "
+            + "stores 2 if its topics get three replicas by default.")
         { UpdateMode = UpdateMode.ClusterWide },
         new("node.id", ConfigType.Int, null, new ConfigValidator.Range(0, null),
             "Id of this node, unique in the cluster."),
@@ -527,7 +531,8 @@ internal static class BrokerConfigTable
         new("offsets.retention.check.interval.ms", ConfigType.Long, "600000", new ConfigValidator.Range(1, null),
             "Interval between checks for expired offsets."),
         new("offsets.retention.minutes", ConfigType.Int, "10080", new ConfigValidator.Range(1, null),
-            "Retention time of the offsets of an empty group."),
+            "Retention time of the offsets of an empty group. Unless it is set, an offset also stays for as long as "
+            + "its topic can keep a record."),
         new("offsets.topic.compression.codec", ConfigType.Int, "0", null,
             "Codec of the offsets topic."),
         new("offsets.topic.num.partitions", ConfigType.Int, "50", new ConfigValidator.Range(1, null),

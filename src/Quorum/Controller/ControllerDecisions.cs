@@ -1,5 +1,6 @@
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
+using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Controller.Brokers;
 using KRaftSharp.Quorum.Controller.Copies;
 using KRaftSharp.Quorum.Controller.Partitions;
@@ -148,9 +149,15 @@ internal sealed class ControllerDecisions
             }
         }
 
-        if (hasElr)
+        // Eligible leader replicas need one minimum for all brokers. Without them, only a default that differs from
+        // Kafka's is stored.
+        bool isStated = _state.Options.StaticConfigs.ContainsKey(FileSettings.MinInSync);
+        int minimum = isStated
+            ? _state.Configs.BrokerInt(_state.Image.Configs, FileSettings.MinInSync)
+            : new NewTopicDefaults(_state.Configs, _state.Image).MinInSync;
+        if (hasElr || (!isStated && minimum > 1))
         {
-            _features.AddElrSafety(records);
+            records.Add(FileSettingsControl.MinInSyncRecord(minimum));
         }
 
         if (new MetadataVersion(level).IsMetadataTransactionSupported)

@@ -1,6 +1,8 @@
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
+using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Controller.State;
+using KRaftSharp.Quorum.Controller.Topics;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Quorum.Raft;
 
@@ -12,8 +14,6 @@ namespace KRaftSharp.Quorum.Controller;
 /// </remarks>
 internal sealed class FeatureControl(ControllerState state)
 {
-    private const string MinInsyncReplicas = "min.insync.replicas";
-
     private enum UpgradeType
     {
         Unknown = 0,
@@ -87,30 +87,31 @@ internal sealed class FeatureControl(ControllerState state)
 
     /// <summary>Sets the cluster default of min.insync.replicas and removes per-broker values. Eligible leader replicas
     /// require the same value on all brokers.</summary>
-    public void AddElrSafety(List<VersionedRecord> records)
+    private void AddElrSafety(List<VersionedRecord> records)
     {
-        if (!state.Image.Configs.For(ConfigResource.DefaultBroker).ContainsKey(MinInsyncReplicas))
+        if (!state.Image.Configs.For(ConfigResource.DefaultBroker).ContainsKey(FileSettings.MinInSync))
         {
-            records.Add(Config("", state.Configs.BrokerValue(state.Image.Configs, MinInsyncReplicas)));
+            int minimum = FileSettingsControl.MinInSyncOf(state.Configs, state.Image) ?? 1;
+            records.Add(FileSettingsControl.MinInSyncRecord(minimum));
         }
 
         foreach ((ConfigResource resource, ConfigSet configs) in state.Image.Configs.Resources)
         {
             if (resource is { Type: ConfigResourceType.Broker, IsDefault: false }
-                && configs.Values.ContainsKey(MinInsyncReplicas))
+                && configs.Values.ContainsKey(FileSettings.MinInSync))
             {
-                records.Add(Config(resource.Name, null));
+                records.Add(RemovalFrom(resource.Name));
             }
         }
     }
 
-    private static VersionedRecord Config(string broker, string? value) => new(
+    private static VersionedRecord RemovalFrom(string broker) => new(
         new ConfigRecord
         {
             ResourceType = (sbyte)ConfigResourceType.Broker,
             ResourceName = broker,
-            Name = MinInsyncReplicas,
-            Value = value,
+            Name = FileSettings.MinInSync,
+            Value = null,
         },
         0);
 

@@ -8,6 +8,7 @@ using KRaftSharp.Protocol.Scheduling;
 using KRaftSharp.Quorum.Controller.Brokers;
 using KRaftSharp.Quorum.Controller.Partitions;
 using KRaftSharp.Quorum.Controller.State;
+using KRaftSharp.Quorum.Controller.Topics;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Quorum.Raft;
 using KRaftSharp.Quorum.Transport;
@@ -35,6 +36,7 @@ public sealed class QuorumController : IQuorumListener
     private readonly ControllerState _state;
     private readonly BrokerSessions _sessions;
     private readonly ControllerDecisions _decisions;
+    private readonly FileSettingsControl _files;
     private readonly ControllerSchedule _schedule;
     private readonly EarlyFencing _early;
     private readonly RegistrationTracker _registrations;
@@ -79,6 +81,7 @@ public sealed class QuorumController : IQuorumListener
         _registrations = new RegistrationTracker(_state, _sessions, logger, conditions);
         _upgrade = new KRaftVersionUpgrade(quorum, _strand);
         _decisions = new ControllerDecisions(_state, _sessions);
+        _files = new FileSettingsControl(_state);
         _schedule = new ControllerSchedule(options);
         _early = new EarlyFencing(_state, _sessions, transport, time, _strand, () => _isActive, Fence);
         _timer = time.CreateTimer(_ => _strand.PostAndRun(OnTimer), null, Never, Never);
@@ -157,6 +160,12 @@ public sealed class QuorumController : IQuorumListener
     private void Process(
         ControllerRequestContext context, IApiMessage request, TaskCompletionSource<IApiMessage> done, bool isUpgraded)
     {
+        // An edit of a broker's file is stored first, so that it applies before the heartbeat unfences that broker.
+        if (request is BrokerHeartbeatRequest heartbeat)
+        {
+            NoteFile(_files.Receive(heartbeat));
+        }
+
         if (!_isActive)
         {
             done.TrySetResult(ErrorResponses.Create(request, ErrorCode.NotController));
@@ -205,6 +214,14 @@ public sealed class QuorumController : IQuorumListener
 
         _pending.Resume();
         Arm();
+    }
+
+    private void NoteFile(ControllerDecision? note)
+    {
+        if (_isActive && note is not null)
+        {
+            Append(note.Records, note.IsAtomic, "settings of a file", out _);
+        }
     }
 
     private Presence PresenceOf(int controllerId)
@@ -323,6 +340,7 @@ public sealed class QuorumController : IQuorumListener
             Append([LossMark.Record(_time.GetUtcNow())], isAtomic: true, "loss of a majority", out _);
         }
 
+        NoteFile(_files.Activate());
         _news.Resume(_committed.Image);
         _early.Probes.Check();
         Arm();

@@ -25,6 +25,9 @@ public static class MirrorKeys
     /// <summary>The time at which a partition of a topic last began again on new disks, in decimal digits.</summary>
     public const string Emptied = Prefix + "emptied.";
 
+    /// <summary>The <see cref="FileSettingsData"/> of a broker or of the active controller.</summary>
+    public const string File = Prefix + "file.";
+
     /// <summary>The number of bytes whose text fits into a config value.</summary>
     public const int MaxValueBytes = 24_000;
 

@@ -72,6 +72,10 @@ internal sealed class ControllerBench
         return bench;
     }
 
+    /// <summary>Gives a controller Kafka's min.insync.replicas, with which a leader may commit alone.</summary>
+    public static ControllerOptions WithMinimumOfOne(ControllerOptions options) =>
+        options with { StaticConfigs = new Dictionary<string, string> { ["min.insync.replicas"] = "1" } };
+
     /// <summary>As <see cref="WithBrokers"/>, in a cluster that was formatted with this metadata.version.</summary>
     public static ControllerBench AtVersion(short level, int brokers) => WithBrokers(brokers, options => options with
     {

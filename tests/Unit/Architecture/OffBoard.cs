@@ -34,6 +34,7 @@ internal static class OffBoard
         [
             "HostingLogMessages.ConfigWarning", "HostingLogMessages.DynamicKeyIgnored", "HostingLogMessages.NotInline",
             "RegistryLogMessages.NotListening", "StoreLogMessages.Moved", "RaftLogMessages.VotersChanged",
+            "HostingLogMessages.MinimumOverridden",
             "RaftLogMessages.AddressUnreachable",
         ],
         ["Its level is chosen at run time, and is below Warning"] =

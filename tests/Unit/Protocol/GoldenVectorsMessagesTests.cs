@@ -91,7 +91,7 @@ public sealed class GoldenVectorsMessagesTests
             nameof(AcceptLossData), nameof(AcceptLossResultData), nameof(CompareData), nameof(CompareResultData),
             nameof(CopiedPartitionData),
             nameof(CopiedTopicData), nameof(CopyOriginData), nameof(CopyQueryData), nameof(CopyReportData),
-            nameof(FoundingData),
+            nameof(FileSettingsData), nameof(FoundingData),
             nameof(HandoverData), nameof(IntroductionData), nameof(LacksData), nameof(LogReportsData),
             nameof(MirrorChangeData), nameof(MirrorChangeResultData),
             nameof(MirrorData), nameof(OfflinePartitionsData), nameof(RestoreData), nameof(RestoreResultData),

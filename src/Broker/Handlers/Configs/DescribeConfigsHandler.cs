@@ -79,6 +79,19 @@ internal sealed class DescribeConfigsHandler(
     private static bool TryParseId(string text, out int id) =>
         int.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out id);
 
+    private ConfigEntry WithDerivedDefault(ConfigEntry entry, MetadataImage current)
+    {
+        if (entry is not { Name: FileSettings.Replicas, Source: ConfigSource.Default })
+        {
+            return entry;
+        }
+
+        // A controller that has not noted this broker's file is one of Apache Kafka, whose default is 1.
+        int replicas = FileSettings.AreKnown(current, nodeId) ? new NewTopicDefaults(configs, current).Replicas : 1;
+        string value = replicas.ToString(CultureInfo.InvariantCulture);
+        return entry with { Value = value, Synonyms = [new(entry.Name, value, ConfigSource.Default)] };
+    }
+
     private IEnumerable<ConfigEntry> Entries(
         MetadataImage current, DescribeConfigsRequest.DescribeConfigsResource resource,
         DescribeConfigsResponse.DescribeConfigsResult result)
@@ -96,6 +109,7 @@ internal sealed class DescribeConfigsHandler(
                 return EffectiveConfigs.DefaultBroker(current.Configs);
             case ConfigResourceType.Broker when TryParseId(name, out int id) && id == nodeId:
                 return configs.Broker(DynamicVariables.WithAllStored(current.Configs, nodeId))
+                    .Select(entry => WithDerivedDefault(entry, current))
                     .Concat(configs.Own(resource.ConfigurationKeys ?? []));
             case ConfigResourceType.Broker when TryParseId(name, out _):
                 return Reject(result, ErrorCode.InvalidRequest,

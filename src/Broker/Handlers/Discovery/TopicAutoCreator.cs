@@ -2,6 +2,7 @@ using KRaftSharp.Broker.Config;
 using KRaftSharp.Broker.ControllerClient;
 using KRaftSharp.Broker.Network.Requests;
 using KRaftSharp.Broker.Peers;
+using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Topics;
 
 namespace KRaftSharp.Broker.Handlers.Discovery;
@@ -18,7 +19,7 @@ internal sealed class TopicAutoCreator(TopicCreator creator, NodeConfig config)
         // on, and tiered storage then creates it.
         creator.Start(
             names.Where(name => name != TopicNames.RemoteLogMetadata).Select(name => PeerMessages.NewTopic(
-                name, Chosen(name, "num.partitions"), Chosen(name, TopicDefaults.ReplicasKey))),
+                name, Chosen(name, FileSettings.Partitions), Chosen(name, FileSettings.Replicas))),
             context);
     }
 

@@ -1,5 +1,6 @@
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
+using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Controller.Partitions;
 using KRaftSharp.Quorum.Controller.State;
 using KRaftSharp.Quorum.Metadata;
@@ -69,6 +70,11 @@ internal sealed class ClusterControl(ControllerState state, BrokerSessions sessi
         List<VersionedRecord> records = [];
         partitions.RemoveBroker(broker.Id, records, mayHaveLostData: true);
         records.AddRange(DrainRemains.Remove(state.Image.Configs, broker.Id));
+        if (FileSettings.AreKnown(state.Image, broker.Id))
+        {
+            records.Add(CopyRecords.Record(FileSettings.NoteOf(broker.Id), null));
+        }
+
         records.Add(new VersionedRecord(
             new UnregisterBrokerRecord { BrokerId = broker.Id, BrokerEpoch = broker.Epoch }, 0));
         return new ControllerDecision(records, new UnregisterBrokerResponse(), IsAtomic: false);

@@ -10,8 +10,6 @@ namespace KRaftSharp.Quorum.Controller.Topics;
 /// <summary>Handles incremental (KIP-339) and legacy config changes, and the configs of new topics.</summary>
 internal sealed class ConfigControl(ControllerState state)
 {
-    public const string MinInsyncReplicas = "min.insync.replicas";
-
     private enum Operation : sbyte
     {
         Set = 0,
@@ -299,7 +297,7 @@ internal sealed class ConfigControl(ControllerState state)
             return new(ErrorCode.InvalidRequest, isFixed);
         }
 
-        if (resource.Type != ConfigResourceType.Broker || name != MinInsyncReplicas || !state.HasElr)
+        if (resource.Type != ConfigResourceType.Broker || name != FileSettings.MinInSync || !state.HasElr)
         {
             return ApiError.None;
         }
@@ -330,15 +328,6 @@ internal sealed class ConfigControl(ControllerState state)
             : ApiError.None;
     }
 
-    private ControllerDecision Decide(bool validateOnly, List<VersionedRecord> records, IApiMessage response)
-    {
-        if (validateOnly)
-        {
-            return ControllerDecision.ResponseOnly(response);
-        }
-
-        List<VersionedRecord> resets = ElrReset.After(records, state);
-        return new ControllerDecision(
-            [.. records, .. resets], response, IsAtomic: resets.Count <= ControllerOptions.MaxRecordsPerDecision);
-    }
+    private ControllerDecision Decide(bool validateOnly, List<VersionedRecord> records, IApiMessage response) =>
+        validateOnly ? ControllerDecision.ResponseOnly(response) : ElrReset.Following(records, response, state);
 }

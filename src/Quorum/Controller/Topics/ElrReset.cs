@@ -1,4 +1,6 @@
+using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
+using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Controller.State;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Quorum.Raft;
@@ -16,13 +18,21 @@ namespace KRaftSharp.Quorum.Controller.Topics;
 /// </remarks>
 internal static class ElrReset
 {
-    /// <summary>Returns the records that must follow those of a config change.</summary>
-    public static List<VersionedRecord> After(List<VersionedRecord> records, ControllerState state)
+    /// <summary>Returns a decision with the records of a config change, and with those that must follow them.</summary>
+    public static ControllerDecision Following(
+        List<VersionedRecord> records, IApiMessage? response, ControllerState state)
+    {
+        List<VersionedRecord> resets = After(records, state);
+        return new ControllerDecision(
+            [.. records, .. resets], response, IsAtomic: resets.Count <= ControllerOptions.MaxRecordsPerDecision);
+    }
+
+    private static List<VersionedRecord> After(List<VersionedRecord> records, ControllerState state)
     {
         List<ConfigRecord> changes =
         [
             .. records.Select(record => record.Record).OfType<ConfigRecord>()
-                .Where(record => record.Name == ConfigControl.MinInsyncReplicas),
+                .Where(record => record.Name == FileSettings.MinInSync),
         ];
         if (!state.HasElr || changes.Count == 0)
         {

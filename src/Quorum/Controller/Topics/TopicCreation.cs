@@ -1,6 +1,7 @@
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Responses;
+using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Controller.Partitions;
 using KRaftSharp.Quorum.Controller.State;
 using KRaftSharp.Quorum.Metadata;
@@ -14,6 +15,10 @@ namespace KRaftSharp.Quorum.Controller.Topics;
 internal sealed class TopicCreation(ControllerState state, ConfigControl configs, ReplicaAssignments assignments)
 {
     private const int MaxExemptPartitions = 200;
+    private const string DerivedReplicas = "By default, a topic gets as many replicas as "
+        + "offsets.topic.replication.factor. Start more brokers, or set default.replication.factor.";
+
+    private NewTopicDefaults Defaults => new(state.Configs, state.Image);
 
     public ControllerDecision Create(CreateTopicsRequest request, MutationQuota quota)
     {
@@ -62,7 +67,7 @@ internal sealed class TopicCreation(ControllerState state, ConfigControl configs
     private long CountRequestedPartitions(CreateTopicsRequest.CreatableTopic topic) => topic switch
     {
         { Assignments.Count: > 0 } => topic.Assignments.Count,
-        { NumPartitions: -1 } => state.Configs.BrokerInt(state.Image.Configs, "num.partitions"),
+        { NumPartitions: -1 } => Defaults.Partitions,
         _ => Math.Max(0, topic.NumPartitions),
     };
 
@@ -175,13 +180,12 @@ internal sealed class TopicCreation(ControllerState state, ConfigControl configs
                 ErrorCode.InvalidPartitions, "Number of partitions was set to an invalid non-positive value.");
         }
 
-        int count = topic.NumPartitions == -1
-            ? state.Configs.BrokerInt(state.Image.Configs, "num.partitions")
-            : topic.NumPartitions;
-        int factor = topic.ReplicationFactor == -1
-            ? state.Configs.BrokerInt(state.Image.Configs, "default.replication.factor")
-            : topic.ReplicationFactor;
-        return assignments.Place(count, factor, partitions);
+        int count = topic.NumPartitions == -1 ? Defaults.Partitions : topic.NumPartitions;
+        int factor = topic.ReplicationFactor == -1 ? Defaults.Replicas : topic.ReplicationFactor;
+        ApiError error = assignments.Place(count, factor, partitions);
+        return error.IsFailure && topic.ReplicationFactor == -1 && Defaults.AreReplicasDerived
+            ? error with { Message = $"{error.Message} {DerivedReplicas}" }
+            : error;
     }
 
     private ApiError Manual(CreateTopicsRequest.CreatableTopic topic, List<PartitionRegistration> partitions)

@@ -1,6 +1,7 @@
 using KRaftSharp.Operations.Effects;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Acls;
+using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Quorum.Topics;
 using KRaftSharp.Server.Admin.Activity;
@@ -89,7 +90,8 @@ internal sealed class TopicAdminRoutes(AdminServices services)
         int replicas = topic switch
         {
             { Assignments: [var assigned, ..] } => assigned.BrokerIds.Count,
-            { ReplicationFactor: BrokerDefault } => services.Node.Config.GetInt("default.replication.factor"),
+            { ReplicationFactor: BrokerDefault } =>
+                new NewTopicDefaults(services.Effective, services.Node.Image).Replicas,
             _ => topic.ReplicationFactor,
         };
         call.Review(TopicEffects.OfCreation(body.TopicName).Concat(

@@ -32,6 +32,11 @@ internal static partial class HostingLogMessages
     [LoggerMessage(4281, LogLevel.Warning, "dynamic configuration {Key} has no effect: {Reason}")]
     public static partial void DynamicKeyIgnored(ILogger logger, string key, string reason);
 
+    [LoggerMessage(4279, LogLevel.Warning,
+        "configuration min.insync.replicas={InFile} has no effect: the cluster has stored {Stored}. To change that, "
+        + "run 'kraftsharp configs alter broker default --set min.insync.replicas={InFile}'")]
+    public static partial void MinimumOverridden(ILogger logger, int inFile, int stored);
+
     [LoggerMessage(4289, LogLevel.Warning,
         "requests need more CPU time, because socket threads cannot handle them inline: {Reason}")]
     public static partial void NotInline(ILogger logger, string reason);

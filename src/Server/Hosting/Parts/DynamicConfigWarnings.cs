@@ -6,13 +6,15 @@ using Microsoft.Extensions.Logging;
 
 namespace KRaftSharp.Server.Hosting;
 
-/// <summary>Logs the dynamic broker configs (KIP-226) that have no effect, at the start and when one is set.</summary>
+/// <summary>Logs the dynamic broker configs (KIP-226) that have no effect, at the start and when one is set. It
+/// also logs a min.insync.replicas in the file that the stored value overrides.</summary>
 internal sealed class DynamicConfigWarnings(NodeConfig config, ILogger logger) : IMetadataSubscriber
 {
     private readonly ConfigResource[] _resources = [ConfigResource.DefaultBroker, ConfigResource.Broker(config.NodeId)];
 
     public void OnMetadataUpdate(MetadataDelta delta, MetadataImage image)
     {
+        WarnOfStoredMinimum(delta.Before, image);
         if (delta.ChangedConfigs.Count == 0)
         {
             return;
@@ -35,6 +37,23 @@ internal sealed class DynamicConfigWarnings(NodeConfig config, ILogger logger) :
                     HostingLogMessages.DynamicKeyIgnored(logger, key, reason);
                 }
             }
+        }
+    }
+
+    // The controller stores an edit of the file before it unfences the broker. Until then, the two values may differ.
+    private void WarnOfStoredMinimum(MetadataImage before, MetadataImage image)
+    {
+        const string Key = FileSettings.MinInSync;
+        if (before.Cluster.Broker(config.NodeId) is not { IsFenced: true } || !image.Cluster.IsActive(config.NodeId)
+            || !config.IsSet(Key))
+        {
+            return;
+        }
+
+        int stored = new EffectiveConfigs(config.Properties, config.NodeId).BrokerInt(image.Configs, Key);
+        if (stored != config.GetInt(Key))
+        {
+            HostingLogMessages.MinimumOverridden(logger, config.GetInt(Key), stored);
         }
     }
 }

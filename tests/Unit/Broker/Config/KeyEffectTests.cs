@@ -60,6 +60,13 @@ public sealed class KeyEffectTests
     public void SilentKeys_ReaderRemoved_FindsTheKey(string removed, string expected) =>
         Assert.Contains(expected, SilentKeys(ReadKeys(removed)));
 
+    [Theory]
+    [InlineData($"{TestConfigs.BrokerOnly}~auto.leader.rebalance.enable=false", true)]
+    [InlineData($"{TestConfigs.BrokerOnly}~auto.leader.rebalance.enable=TRUE", false)]
+    [InlineData("auto.leader.rebalance.enable=false", false)]
+    public void KeyOfControllers_ChangedOnABrokerOnly_IsNamed(string changes, bool isNamed) => Assert.Equal(
+        isNamed, ConfigWarnings.Of(TestConfigs.Parse(changes)).Any(line => line.Contains("files of the controllers")));
+
     private static List<string> SilentKeys(HashSet<string> read) =>
         [.. Keys.Where(key => !read.Contains(key.Name) && !IsRefused(key) && !IsNamed(key)).Select(key => key.Name)];
 

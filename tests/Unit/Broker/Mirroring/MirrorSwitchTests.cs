@@ -137,7 +137,7 @@ public sealed class MirrorSwitchTests
 
         _mirror.Run(mirrors => mirrors.Store.DeleteAsync(MirroredCluster.Name));
 
-        Assert.Equal(MirrorsImage.Empty, Cluster.Nodes[0].Image.Mirrors);
+        Assert.All(Cluster.Nodes[0].Image.Mirrors.Values.Keys, key => Assert.StartsWith(MirrorKeys.File, key));
         Assert.True(Cluster.Nodes[0].Image.Topics.TryGet(Orders.Name, out _));
     }
 

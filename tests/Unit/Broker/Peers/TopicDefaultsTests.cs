@@ -47,6 +47,26 @@ public sealed class TopicDefaultsTests
     }
 
     [Theory]
+    [InlineData("num.io.threads=8", 3, "2")]
+    [InlineData("1:offsets.topic.replication.factor=2", 2, "1")]
+    [InlineData("default.replication.factor=1", 1, "1")]
+    public void Lookup_FilesHaveThisLine_GetsTheDefaultsThatBrokersDescribe(string line, int replicas, string minimum)
+    {
+        ManualCluster cluster = new(line);
+
+        Assert.Equal((1, replicas), LookUp(cluster, "orders", node: 2));
+
+        DescribeConfigsRequest.DescribeConfigsResource broker = new()
+        {
+            ResourceType = (sbyte)ConfigResourceType.Broker,
+            ResourceName = "2",
+            ConfigurationKeys = ["default.replication.factor", "min.insync.replicas"],
+        };
+        var described = cluster.Call<DescribeConfigsResponse>(new DescribeConfigsRequest { Resources = [broker] }, 2);
+        Assert.Equal([$"{replicas}", minimum], described.Results[0].Configs.Select(config => config.Value));
+    }
+
+    [Theory]
     [InlineData(TopicNames.ConsumerOffsets, "cleanup.policy", "delete", "compact")]
     [InlineData(SchemasTopic.Name, "cleanup.policy", "compact,delete", "compact")]
     [InlineData(TopicNames.ShareGroupState, "retention.ms", "1000", "-1")]

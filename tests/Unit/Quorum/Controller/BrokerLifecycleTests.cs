@@ -181,7 +181,7 @@ public sealed class BrokerLifecycleTests
     [Fact]
     public void LastOfTheIsr_IsFenced_StaysEligible()
     {
-        ControllerBench bench = ControllerBench.WithBrokers(2);
+        ControllerBench bench = ControllerBench.WithBrokers(2, ControllerBench.WithMinimumOfOne);
         bench.CreateTopicOn("t", 0, 1);
         bench.AlterIsr("t", 0, 0);
 

@@ -121,13 +121,13 @@ public sealed class FeatureUpgradeTests
     public void Upgrade_ToElr_ReplacesABrokersOwnMinInsyncReplicasByAClusterDefault()
     {
         const string Key = "min.insync.replicas";
-        _bench.Inherit(new ConfigRecord { ResourceType = 4, ResourceName = "0", Name = Key, Value = "2" });
+        _bench.Inherit(new ConfigRecord { ResourceType = 4, ResourceName = "0", Name = Key, Value = "3" });
         _upgrade.FeatureUpdates.Add(new() { Feature = KnownFeatures.ElrVersion, MaxVersionLevel = 1, UpgradeType = 1 });
 
         Assert.Equal(ErrorCode.None, Upgrade());
 
         Assert.Empty(_bench.Image.Configs.For(ConfigResource.Broker(0)));
-        Assert.Equal("1", _bench.Image.Configs.For(ConfigResource.DefaultBroker)[Key]);
+        Assert.Equal("2", _bench.Image.Configs.For(ConfigResource.DefaultBroker)[Key]);
     }
 
     private ErrorCode Upgrade() => _bench.Call<UpdateFeaturesResponse>(_upgrade, 2).ErrorCode;

@@ -6,7 +6,7 @@ namespace KRaftSharp.Tests.Unit.Quorum.Controller;
 
 public sealed class IsrTests
 {
-    private readonly ControllerBench _bench = ControllerBench.WithBrokers(3);
+    private readonly ControllerBench _bench = ControllerBench.WithBrokers(3, ControllerBench.WithMinimumOfOne);
 
     public IsrTests() => _bench.CreateTopicOn("t", 0, 1, 2);
 
@@ -252,7 +252,7 @@ public sealed class IsrTests
     public void UncleanElection_AllowedByAnEarlierController_ElectsAfterItsInterval()
     {
         ControllerBench bench = ControllerBench.WithBrokers(
-            2, options => options with { UncleanElectionIntervalMs = 1000 });
+            2, options => ControllerBench.WithMinimumOfOne(options) with { UncleanElectionIntervalMs = 1000 });
         bench.CreateTopicOn("t", 0, 1);
         bench.AlterIsr("t", 0, 0);
         bench.Heartbeat(0, wantFence: true);

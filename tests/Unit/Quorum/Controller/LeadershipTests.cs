@@ -11,7 +11,7 @@ namespace KRaftSharp.Tests.Unit.Quorum.Controller;
 public sealed class LeadershipTests
 {
     [Fact]
-    public void Activation_EmptyLog_WritesWhatKafkasFormatterAndControllerWrite()
+    public void Activation_EmptyLog_WritesKafkasRecordsWithOurMinimum()
     {
         ControllerBench bench = new();
         bench.Quorum.Lead();
@@ -20,7 +20,7 @@ public sealed class LeadershipTests
             [
                 "BeginTransactionRecord", "metadata.version=33", "eligible.leader.replicas.version=1",
                 "group.version=1", "share.version=2", "streams.version=1", "transaction.version=2",
-                "min.insync.replicas=1", "EndTransactionRecord",
+                "min.insync.replicas=2", "EndTransactionRecord",
             ],
             bench.Quorum.CommittedRecords.Select(record => record switch
             {

@@ -75,7 +75,7 @@ public sealed class TopicTests
         Assert.Equal(1, result.ReplicationFactor);
         Assert.Equal(("123456", 1), Config("retention.ms"));
         Assert.Equal(("delete", 5), Config("cleanup.policy"));
-        Assert.Equal(("1", 3), Config("min.insync.replicas"));
+        Assert.Equal(("2", 3), Config("min.insync.replicas"));
         Assert.Equal(39 - 2, result.Configs!.Count);
         Assert.Equal("123456", bench.Image.Configs.For(ConfigResource.Topic("t"))["retention.ms"]);
 

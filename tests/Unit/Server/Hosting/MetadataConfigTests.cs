@@ -83,6 +83,24 @@ public sealed class MetadataConfigTests
         Assert.Contains("num.io.threads has no effect", Assert.Single(_log.Messages));
     }
 
+    [Theory]
+    [InlineData("min.insync.replicas=2", 1)]
+    [InlineData("min.insync.replicas=3", 0)]
+    [InlineData("", 0)]
+    public void Warnings_StoredMinimumOverridesTheFile_NameTheCommandWhenTheBrokerJoins(string file, int count)
+    {
+        DynamicConfigWarnings warnings = new(TestConfigs.Parse(file), _log);
+        Publish(warnings, Set(ConfigResource.DefaultBroker, "min.insync.replicas", "3"));
+        Publish(warnings, new RegisterBrokerRecord { BrokerId = 1, BrokerEpoch = 5, Fenced = true });
+        Publish(warnings, Set(ConfigResource.DefaultBroker, "log.retention.ms", "8"));
+        Assert.Empty(_log.Messages);
+
+        Publish(warnings, new BrokerRegistrationChangeRecord { BrokerId = 1, BrokerEpoch = 5, Fenced = -1 });
+        Publish(warnings, Set(ConfigResource.DefaultBroker, "log.retention.ms", "9"));
+
+        Assert.Equal(count, _log.Messages.Count(line => line.Contains("--set min.insync.replicas=")));
+    }
+
     [Fact]
     public void Resolver_StaticProviderLosesItsFile_KeepsTheValueAndStoresOnlyTheVariable()
     {

@@ -56,7 +56,7 @@ public sealed class FollowerStartTests : TieredCase
     [Fact]
     public void Follower_WasAwayForLong_ContinuesFromTheStore()
     {
-        Create(replicas: 2);
+        Create(replicas: 2, "min.insync.replicas=1");
         Write(1);
         Cluster.PauseReplication(2);
         Cluster.Fence(2);

@@ -21,6 +21,8 @@ const PHASES = { Copying: 'is a read-only copy', Held: 'is compared with its sou
 
 // Mirrors, restores and the balancer store their state as configs. These give the words for each kind of key.
 const MIRROR_KEYS = {
+  file: ([node], isSet) => `The controller ${isSet ? 'noted' : 'forgot'} the settings in the file of ${
+    node === 'controller' ? 'the active controller' : `broker ${node}`}`,
   definition: ([name], isSet) => `Mirror ${name} was ${isSet ? 'created or changed' : 'deleted'}`,
   login: ([name], isSet) => `Mirror ${name}: its credentials were ${isSet ? 'stored' : 'removed'}`,
   note: ([name, kind], isSet) => `Mirror ${name}: a note (${kind}) was ${isSet ? 'stored' : 'removed'}`,

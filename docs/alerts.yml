@@ -35,10 +35,10 @@ groups:
         annotations:
           summary: "{{ $value }} partitions on {{ $labels.instance }} reject acks=all writes. Restore their followers."
       - alert: KafkaUncleanElection
-        expr: increase(kafka_controller_controllerstats_uncleanleaderelections_total[30m]) > 0
+        expr: min by (job, namespace) (kraftsharp_unclean_election_age_seconds) < 1800
         labels: {severity: critical}
         annotations:
-          summary: "A replica became a leader although it was not in sync or had crashed. Acknowledged records can be lost."
+          summary: "A replica became a leader although it was not in sync, or had crashed without flushing. Acknowledged records can be lost."
       - alert: KafkaInvariantViolated
         expr: kraftsharp_invariant_violations > 0
         for: 2m

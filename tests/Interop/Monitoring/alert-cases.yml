@@ -9,7 +9,7 @@ tests:
       - {series: 'kafka_server_raftmetrics_current_state', values: 1+0x20 1+0x20}
       - {series: 'kafka_controller_kafkacontroller_offlinepartitionscount', values: 0+0x20 1+0x20}
       - {series: 'kafka_server_replicamanager_underminisrpartitioncount', values: 0+0x20 1+0x20}
-      - {series: 'kafka_controller_controllerstats_uncleanleaderelections_total', values: 0+0x20 1+0x20}
+      - {series: 'kraftsharp_unclean_election_age_seconds', values: _x21 15+60x20}
       - {series: 'kraftsharp_invariant_violations', values: 0+0x20 1+0x20}
       - {series: 'kraftsharp_log_directory_damaged_logs', values: 0+0x20 1+0x20}
       - {series: 'kraftsharp_log_repairs_total', values: 0+0x20 1+0x20}

@@ -22,7 +22,7 @@ internal static class NodeMetrics
         new MirrorMetrics(services.Node), new ScanMetrics(services.Node), new HealthMetrics(services),
         new ConditionMetrics(services.Node.Conditions, services.Logins.Security.Renewal),
         new BalanceMetrics(services.Node, services.Balancer),
-        new ExporterMetrics(services.Node), new ElectionMetrics(services.Node),
+        new ExporterMetrics(services.Node), new ElectionMetrics(services.Node, services.Time),
         new ActivityMetrics(services.Node, services.Time),
         new IdleMetrics(services.Time, IdleMetrics.NewProcessReader()),
         new HttpMetrics(services.Budget, services.Registry),

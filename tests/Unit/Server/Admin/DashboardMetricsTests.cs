@@ -52,10 +52,10 @@ public sealed class DashboardMetricsTests
     [InlineData(false, 1)]
     public void Elections_LeaderIsFenced_OnlyTheControllerCountsUncleanOnes(bool isInSync, int expected)
     {
-        ManualCluster cluster = new ManualCluster("replica.lag.time.max.ms=2000")
+        ManualCluster cluster = new ManualCluster("replica.lag.time.max.ms=2000", "min.insync.replicas=1")
             .WithOrders("unclean.leader.election.enable=true", replicas: 2);
         List<ElectionMetrics> sources = [];
-        cluster.Run(() => sources.AddRange(cluster.Nodes.Select(node => new ElectionMetrics(node))));
+        cluster.Run(() => sources.AddRange(cluster.Nodes.Select(node => new ElectionMetrics(node, cluster.Time))));
         if (!isInSync)
         {
             cluster.PauseReplication(2);
@@ -132,7 +132,7 @@ public sealed class DashboardMetricsTests
     private static List<double> Exported(ManualCluster cluster, string name) =>
         Values(name, cluster.Nodes.Select(node => new ExporterMetrics(node)));
 
-    private static List<double> Values(string name, params IEnumerable<IMetricsSource> sources) =>
+    internal static List<double> Values(string name, params IEnumerable<IMetricsSource> sources) =>
     [
         .. sources.SelectMany(source => Text(source).Split('\n')).Where(line => line.Split('{', ' ')[0] == name)
             .Select(line => double.Parse(line.Split(' ')[^1], CultureInfo.InvariantCulture)),

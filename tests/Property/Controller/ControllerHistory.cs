@@ -306,7 +306,7 @@ internal sealed class ControllerHistory(int[] steps, bool hasElr = true)
 
         if (_dice.Below(2) == 0)
         {
-            topic.Configs.Add(new() { Name = "min.insync.replicas", Value = "2" });
+            topic.Configs.Add(new() { Name = "min.insync.replicas", Value = "1" });
         }
 
         return new CreateTopicsRequest { Topics = [topic] };

@@ -71,10 +71,10 @@ internal sealed class MetadataRules
     /// </summary>
     private static int MinIsr(MetadataImage image, TopicImage topic, PartitionRegistration partition)
     {
-        int configured = image.Configs.For(ConfigResource.Topic(topic.Name)).TryGetValue(
-            "min.insync.replicas", out string? value)
-            ? int.Parse(value, System.Globalization.CultureInfo.InvariantCulture)
-            : 1;
+        const string Key = "min.insync.replicas";
+        string value = image.Configs.For(ConfigResource.Topic(topic.Name)).GetValueOrDefault(Key)
+            ?? image.Configs.For(ConfigResource.DefaultBroker).GetValueOrDefault(Key, "1");
+        int configured = int.Parse(value, System.Globalization.CultureInfo.InvariantCulture);
         return Math.Min(configured, partition.Replicas.Except(partition.AddingReplicas).Count());
     }
 

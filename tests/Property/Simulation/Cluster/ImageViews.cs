@@ -62,7 +62,8 @@ internal sealed class ImageViews(int nodeId)
     private static bool SharesOthers(MetadataImage last, MetadataImage now) =>
         ReferenceEquals(last.Configs, now.Configs) && ReferenceEquals(last.ProducerIds, now.ProducerIds)
         && ReferenceEquals(last.ClientQuotas, now.ClientQuotas) && ReferenceEquals(last.Scram, now.Scram)
-        && ReferenceEquals(last.Acls, now.Acls) && ReferenceEquals(last.DelegationTokens, now.DelegationTokens);
+        && ReferenceEquals(last.Acls, now.Acls) && ReferenceEquals(last.DelegationTokens, now.DelegationTokens)
+        && ReferenceEquals(last.Mirrors, now.Mirrors);
 
     /// <summary>Hashes the snapshot records of an image.</summary>
     private static ulong HashOfRecords(MetadataImage image)

@@ -13,7 +13,11 @@ public sealed class NewTopicDefaults(EffectiveConfigs configs, MetadataImage ima
 
     public int Partitions => Stated(FileSettings.Partitions) ?? 1;
 
-    public int Replicas => StatedReplicas ?? Math.Clamp(ExpectedBrokers, 1, SafeReplicas);
+    public int Replicas => Stated(FileSettings.Replicas) ?? DerivedReplicas;
+
+    /// <summary>The default of default.replication.factor.</summary>
+    public int DerivedReplicas =>
+        Stated(FileSettings.OffsetsReplicas) ?? Math.Clamp(ExpectedBrokers, 1, SafeReplicas);
 
     /// <summary>The min.insync.replicas of a new cluster whose files have none.</summary>
     internal int MinInSync => StatedReplicas < SafeReplicas ? 1 : 2;

@@ -81,15 +81,20 @@ internal sealed class DescribeConfigsHandler(
 
     private ConfigEntry WithDerivedDefault(ConfigEntry entry, MetadataImage current)
     {
-        if (entry is not { Name: FileSettings.Replicas, Source: ConfigSource.Default })
+        if (entry.Name != FileSettings.Replicas)
         {
             return entry;
         }
 
         // A controller that has not noted this broker's file is one of Apache Kafka, whose default is 1.
-        int replicas = FileSettings.AreKnown(current, nodeId) ? new NewTopicDefaults(configs, current).Replicas : 1;
-        string value = replicas.ToString(CultureInfo.InvariantCulture);
-        return entry with { Value = value, Synonyms = [new(entry.Name, value, ConfigSource.Default)] };
+        NewTopicDefaults defaults = new(configs, current);
+        int withoutOwn = entry.Value is null ? defaults.Replicas : defaults.DerivedReplicas;
+        string value = (FileSettings.AreKnown(current, nodeId) ? withoutOwn : 1).ToString(CultureInfo.InvariantCulture);
+        return entry with
+        {
+            Value = entry.Value ?? value,
+            Synonyms = [.. entry.Synonyms, new(entry.Name, value, ConfigSource.Default)],
+        };
     }
 
     private IEnumerable<ConfigEntry> Entries(

@@ -47,10 +47,11 @@ public sealed class TopicDefaultsTests
     }
 
     [Theory]
-    [InlineData("num.io.threads=8", 3, "2")]
-    [InlineData("1:offsets.topic.replication.factor=2", 2, "1")]
-    [InlineData("default.replication.factor=1", 1, "1")]
-    public void Lookup_FilesHaveThisLine_GetsTheDefaultsThatBrokersDescribe(string line, int replicas, string minimum)
+    [InlineData("num.io.threads=8", 3, "2", "3")]
+    [InlineData("1:offsets.topic.replication.factor=2", 2, "1", "2")]
+    [InlineData("default.replication.factor=1", 1, "1", "1,3")]
+    public void Lookup_FilesHaveThisLine_GetsTheDefaultsThatBrokersDescribe(
+        string line, int replicas, string minimum, string synonyms)
     {
         ManualCluster cluster = new(line);
 
@@ -62,8 +63,10 @@ public sealed class TopicDefaultsTests
             ResourceName = "2",
             ConfigurationKeys = ["default.replication.factor", "min.insync.replicas"],
         };
-        var described = cluster.Call<DescribeConfigsResponse>(new DescribeConfigsRequest { Resources = [broker] }, 2);
-        Assert.Equal([$"{replicas}", minimum], described.Results[0].Configs.Select(config => config.Value));
+        DescribeConfigsRequest request = new() { Resources = [broker], IncludeSynonyms = true };
+        var described = cluster.Call<DescribeConfigsResponse>(request, 2).Results[0].Configs;
+        Assert.Equal([$"{replicas}", minimum], described.Select(config => config.Value));
+        Assert.Equal(synonyms, string.Join(',', described[0].Synonyms.Select(synonym => synonym.Value)));
     }
 
     [Theory]

@@ -11,7 +11,7 @@ internal sealed class PeerTopic(BrokerRequests brokers, TopicImage image)
     public TopicImage Image => image;
 
     /// <summary>Appends a batch with acks=all.</summary>
-    public async Task<ErrorCode> AppendAsync(int partition, Memory<byte> batch)
+    public async Task<ErrorCode> AppendAsync(int partition, ReadOnlyMemory<byte> batch)
     {
         var response = await brokers.SendAsync<ProduceResponse>(
             image.Partitions[partition].Leader, PeerMessages.Produce(image, partition, batch, brokers.Timeout));

@@ -70,10 +70,15 @@ internal static class DifferentialTester
         .SelectMany(file => ("\n" + File.ReadAllText(file)).Split("\ncase: ").Skip(1))
         .ToLookup(NeedOf, text => text[..text.IndexOf('\n')].Trim());
 
-    /// <summary>True for the one answer that protocol.md lists as a fixed bug: a late commit is fenced.</summary>
-    private static bool DiffersOnPurpose(JsonNode run) =>
-        (string)run["case"]! == "transaction-times-out" && run["differences"] is JsonArray and [{ } only]
-        && only.ToJsonString().Contains("PRODUCER_FENCED", StringComparison.Ordinal);
+    /// <summary>True for a changed default, and for the one answer that protocol.md lists as a fixed bug: a late commit
+    /// is fenced.</summary>
+    private static bool DiffersOnPurpose(JsonNode run) => run["differences"] switch
+    {
+        JsonArray and [{ } only] when (string)run["case"]! == "transaction-times-out" =>
+            only.ToJsonString().Contains("PRODUCER_FENCED", StringComparison.Ordinal),
+        JsonArray { Count: > 0 } differences => differences.All(ChangedDefaults.Explain),
+        _ => false,
+    };
 
     private static Need NeedOf(string text) => text switch
     {

@@ -54,6 +54,11 @@ internal sealed class ResponseComparison(RecordedTime time, bool areValuesOurs =
         Identities? known = ids;
         foreach (string name in recorded.Select(field => field.Key).Union(ours.Select(field => field.Key)))
         {
+            if (name == "value" && ChangedDefaults.Explain(recorded, ours))
+            {
+                continue;
+            }
+
             known = Compare(name, $"{path}.{name}", recorded[name], ours[name], known);
             if (known is null)
             {

@@ -16,6 +16,8 @@ public interface IOutbox<TKey, TValue>
 {
     /// <summary>Adds an event to the context of this scope. The next <c>SaveChanges</c> stores it. Do not change the
     /// key or the value until then.</summary>
+    /// <remarks>If the work changes under the event, for example by a rollback or after a failed save, the next save
+    /// throws an <see cref="InvalidOperationException"/> until you drop the event or call <see cref="Keep"/>.</remarks>
     /// <returns>The id that the record carries in its header <c>outbox-id</c>.</returns>
     Guid Add(TKey key, TValue value, IReadOnlyList<RecordHeader>? headers = null);
 
@@ -31,7 +33,7 @@ public interface IOutbox<TKey, TValue>
     Guid AddTo(DbContext context, TKey key, TValue value, IReadOnlyList<RecordHeader>? headers = null);
 
     /// <summary>Takes back an unsaved event of this scope's context, for example that of an order which the database
-    /// has refused. After a failed save, the next save stores the events that you leave.</summary>
+    /// has refused. The events that you leave count as true until the next failure.</summary>
     /// <param name="id">The result of <c>Add</c>.</param>
     /// <returns>False if the context has no such event, or has saved it, even with <c>SaveChanges(false)</c> in a
     /// transaction that was rolled back.</returns>
@@ -40,4 +42,15 @@ public interface IOutbox<TKey, TValue>
     /// <summary>Like <see cref="Remove"/>, for an event of <see cref="AddTo"/>.</summary>
     bool RemoveFrom(DbContext context, Guid id) =>
         throw new NotSupportedException($"{GetType().Name} cannot take back an event");
+
+    /// <summary>Declares that all unsaved events of this scope's context are true whatever happens to its changes, as
+    /// "request received" is. No save refuses them, no retry replaces them, and no tie drops them any more. Call it
+    /// right after <c>Add</c>, or in the catch block before you save again.</summary>
+    /// <remarks>It covers the events of all topics, and no event that is added later. <c>ChangeTracker.Clear</c> and
+    /// <see cref="Remove"/> still drop a kept event. Once it is saved, it is sent only if its transaction commits.
+    /// </remarks>
+    void Keep() => throw new NotSupportedException($"{GetType().Name} cannot keep events");
+
+    /// <summary>Like <see cref="Keep"/>, for the events of <see cref="AddTo"/>.</summary>
+    void KeepIn(DbContext context) => throw new NotSupportedException($"{GetType().Name} cannot keep events");
 }

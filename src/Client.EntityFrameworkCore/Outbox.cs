@@ -23,25 +23,35 @@ internal class Outbox<TKey, TValue>(IServiceProvider scope, OutboxRelays relays)
         AddTo(relays.Only.Contexts.ContextOf(scope), key, value, headers);
 
     public Guid Add(TKey key, TValue value, EntityEntry tiedTo, IReadOnlyList<RecordHeader>? headers = null) =>
-        AddEvent(tiedTo.Context, key, value, headers, tiedTo.Entity);
+        AddEvent(tiedTo.Context, key, value, headers, tiedTo);
 
     public Guid AddTo(DbContext context, TKey key, TValue value, IReadOnlyList<RecordHeader>? headers = null) =>
-        AddEvent(context, key, value, headers, entity: null);
+        AddEvent(context, key, value, headers, tiedTo: null);
 
     public bool Remove(Guid id) => RemoveFrom(relays.Only.Contexts.ContextOf(scope), id);
 
     public bool RemoveFrom(DbContext context, Guid id) => ContextEvents.Of(context).Remove(id);
 
+    public void Keep() => KeepIn(relays.Only.Contexts.ContextOf(scope));
+
+    public void KeepIn(DbContext context) => ContextEvents.Of(context).Keep();
+
     private Guid AddEvent(
-        DbContext context, TKey key, TValue value, IReadOnlyList<RecordHeader>? headers, object? entity)
+        DbContext context, TKey key, TValue value, IReadOnlyList<RecordHeader>? headers, EntityEntry? tiedTo)
     {
         ContextOutbox outbox = relays.Of(context);
         RequireFinalKey(context, value);
         TopicProducer<TKey, TValue> producer = Producer;
         OutgoingRecord<TKey, TValue> record = new(key, value) { Headers = OutboxRecords.WithCurrentTrace(headers) };
-        KafkaOutboxRow row = new() { EventId = Guid.CreateVersion7(), TimestampMs = outbox.Contexts.NowMs };
+        KafkaOutboxRow row = new()
+        {
+            EventId = Guid.CreateVersion7(),
+            Topic = producer.Topic,
+            TimestampMs = outbox.Contexts.NowMs,
+        };
         return ContextEvents.Of(context).Add(
-            new(row, value?.GetType(), entity, FillAsync), outbox, outbox.Contexts.Tenants?.SourceOf(scope));
+            new(row, value?.GetType() ?? typeof(TValue), tiedTo, FillAsync), outbox,
+            outbox.Contexts.Tenants?.SourceOf(scope));
 
         async Task FillAsync() => OutboxRecords.Fill(row, await producer.SerializeAsync(record).NoContext());
     }

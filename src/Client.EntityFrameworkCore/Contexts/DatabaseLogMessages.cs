@@ -28,8 +28,8 @@ internal static partial class DatabaseLogMessages
 
     [LoggerMessage(
         908, LogLevel.Warning, "A {Context} does not use the options of its registration, or replaces the services "
-        + "with which EF Core saves. The outbox cannot save its events at a commit, or write them last. Pass the "
-        + "DbContextOptions of AddDbContext to its constructor")]
+        + "with which EF Core saves. The outbox cannot save or check its events at a commit, or write them last. "
+        + "Pass the DbContextOptions of AddDbContext to its constructor")]
     public static partial void WithoutHooks(ILogger logger, string context);
 
     [LoggerMessage(909, LogLevel.Error, "Saved events are not sent: {Problem}")]
@@ -44,17 +44,6 @@ internal static partial class DatabaseLogMessages
         911, LogLevel.Warning, "For now, {Name} holds back the rows for partition {Partition}, which takes no writes: "
         + "{Cause}")]
     public static partial void PartitionPaused(ILogger logger, string name, string partition, string cause);
-
-    [LoggerMessage(
-        912, LogLevel.Warning, "A {Context} has stored an event for topic {Topic}, although {Cause}. To drop the "
-        + "events of work that you give up, call ChangeTracker.Clear(), or use a new scope. A new context from a "
-        + "factory needs IOutbox.AddTo. {Remedy}")]
-    public static partial void Doubted(ILogger logger, string context, string topic, string cause, string remedy);
-
-    [LoggerMessage(
-        913, LogLevel.Warning, "A rollback of {Context} has undone the save of an event for topic {Topic} that was "
-        + "added before the execution strategy began, so it is not sent. Add the event inside the strategy")]
-    public static partial void Undone(ILogger logger, string context, string topic);
 
     [LoggerMessage(
         914, LogLevel.Information, "A {Context} has added {Count} events of a failed save again, the first for topic "

@@ -4,12 +4,17 @@ namespace KRaftSharp.Client.EntityFrameworkCore;
 
 /// <summary>A transaction of the application in which a context works: one of EF Core, or a <c>TransactionScope</c>.
 /// </summary>
+/// <remarks>Its moments are those of the clock of <see cref="TrackedEvents"/>.</remarks>
 internal sealed class AppTransaction
 {
     private readonly object _identity;
 
     // A scope can end after its context, and its timeout ends it on another thread.
     private volatile TransactionStatus _status = TransactionStatus.Active;
+
+    // True after a write that the next save would not repeat after a rollback, such as that of ExecuteUpdate or of a
+    // save that has accepted its changes.
+    private bool _hasUntrackedWrites;
 
     /// <param name="identity">EF Core's id of the transaction, or the <see cref="Transaction"/> of a scope.</param>
     public AppTransaction(object identity)
@@ -21,18 +26,31 @@ internal sealed class AppTransaction
         }
     }
 
-    /// <summary>Stands for each part of a transaction that a rollback to a savepoint has undone.</summary>
-    public static AppTransaction UndonePart { get; } =
-        new(new object()) { _status = TransactionStatus.Aborted, HasUntrackedWrites = true };
-
-    /// <summary>True for a transaction of <c>UseTransaction</c>, whose owner can commit it without EF Core.</summary>
+    /// <summary>True if the transaction can end without a hook, as one of <c>UseTransaction</c> can.</summary>
     public bool IsForeign { get; init; }
+
+    public long BeganAt { get; init; }
+
+    public StrategyAttempt Attempt { get; } = StrategyAttempt.Current;
+
+    /// <summary>The transaction of a scope that has not ended, or null.</summary>
+    public Transaction? OpenScope => _status == TransactionStatus.Active ? _identity as Transaction : null;
+
+    public ScopeGuard? Guard { get; set; }
 
     public bool HasWritten { get; private set; }
 
-    /// <summary>True after a write that the next save would not repeat after a rollback, such as that of
-    /// <c>ExecuteUpdate</c> or of a save that has accepted its changes.</summary>
-    public bool HasUntrackedWrites { get; private set; }
+    /// <summary>True after an untracked write since the first savepoint. EF Core does not say to which savepoint it
+    /// rolls back.</summary>
+    public bool HasUntrackedWritesAfterSavepoint { get; private set; }
+
+    public long? LatestSavepointAt { get; private set; }
+
+    /// <summary>The events that may describe the work before the latest savepoint, and were not saved then.</summary>
+    public List<UnsavedEvent> UnsavedAtSavepoint { get; private set; } = [];
+
+    /// <summary>The events from before the execution strategy that this transaction has saved.</summary>
+    public List<UnsavedEvent> SavedFromBeforeStrategy { get; } = [];
 
     public bool IsCommitted => _status == TransactionStatus.Committed;
 
@@ -47,11 +65,19 @@ internal sealed class AppTransaction
     public void OnWritten(bool staysTracked)
     {
         HasWritten = true;
-        if (!staysTracked)
-        {
-            HasUntrackedWrites = true;
-        }
+        _hasUntrackedWrites |= !staysTracked;
+        HasUntrackedWritesAfterSavepoint |= !staysTracked && LatestSavepointAt is not null;
     }
+
+    public void OnSavepoint(long now, List<UnsavedEvent> unsaved)
+    {
+        LatestSavepointAt = now;
+        UnsavedAtSavepoint = unsaved;
+    }
+
+    /// <param name="cause">What has happened, in the words of a refusal.</param>
+    public Rollback AsRollback(string cause) =>
+        new(cause, Attempt) { Since = BeganAt, HasUntrackedWrites = _hasUntrackedWrites };
 
     public void End(TransactionStatus status)
     {

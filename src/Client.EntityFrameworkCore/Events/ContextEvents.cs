@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using System.Transactions;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.Extensions.DependencyInjection;
@@ -7,9 +6,8 @@ using Microsoft.Extensions.Logging;
 
 namespace KRaftSharp.Client.EntityFrameworkCore;
 
-/// <summary>Follows the saves and the transactions of one <c>DbContext</c>. It prepares the context's
-/// <see cref="TrackedEvents"/> for each save, saves those that a commit would leave behind, and wakes the relay.
-/// </summary>
+/// <summary>Follows the saves of one <c>DbContext</c>. It checks the context's <see cref="TrackedEvents"/> before each
+/// save, saves those that a commit would leave behind, and wakes the relay.</summary>
 internal sealed class ContextEvents : IResettableService, IDisposable
 {
     private static readonly ConditionalWeakTable<DbContext, ContextEvents> WithoutHooks = [];
@@ -19,10 +17,7 @@ internal sealed class ContextEvents : IResettableService, IDisposable
     private List<UnsavedEvent> _writing = [];
     private ContextOutbox? _outbox;
     private IKafkaTenants? _tenants;
-    private AppTransaction? _transaction;
-    private Guid? _foreignId;
-    private (UnsavedEvent Event, Doubt Doubt)? _doubted;
-    private (UnsavedEvent Event, StrategyAttempt SavedBy)? _fromBeforeStrategy;
+    private InvalidOperationException? _refusal;
     private bool _isSavingAlone;
 
     /// <param name="hasHooks">False for a context that did not get the outbox's extension of its options. Such a
@@ -31,8 +26,11 @@ internal sealed class ContextEvents : IResettableService, IDisposable
     {
         _db = db;
         _events = new(db, OnDropped);
+        Transactions = new(db, _events, hasHooks);
         HasHooks = hasHooks;
     }
+
+    public ContextTransactions Transactions { get; }
 
     public bool HasHooks { get; }
 
@@ -40,7 +38,7 @@ internal sealed class ContextEvents : IResettableService, IDisposable
     /// </summary>
     public bool IsWriting { get; set; }
 
-    public bool HasUnsaved => _events.Remaining().Any();
+    public bool HasUnsaved => _events.Pending() is not [];
 
     private string ContextName => _db.GetType().Name;
 
@@ -59,91 +57,110 @@ internal sealed class ContextEvents : IResettableService, IDisposable
             added.Serializing.GetAwaiter().GetResult();
         }
 
-        AppTransaction? transaction = CurrentTransaction();
+        AppTransaction? transaction = Transactions.Current();
+        Transactions.Guard(transaction);
         _outbox = outbox;
         _tenants = tenants;
-        if (_events.All is [])
+        Guid id = _events.Add(added, transaction);
+        if (_events.All is [_])
         {
             Listen();
         }
 
-        return _events.Add(added, transaction);
+        return id;
     }
 
-    public bool Remove(Guid id) => _events.Remove(id);
+    public bool Remove(Guid id)
+    {
+        // The application has chosen its events after a rollback, even if that rollback is noticed only now.
+        Transactions.Current();
+        return _events.Remove(id);
+    }
 
-    public void OnSaveStarting() => _events.OnSaveStarting();
+    public void Keep()
+    {
+        // A retry can bring back an event whose save was rolled back.
+        Transactions.Current();
+        _events.Keep();
+    }
 
-    /// <summary>Chooses the events of a save. It runs after the application's interceptors, which can add some.
-    /// </summary>
+    /// <summary>Waits until the events of a save are serialized. It runs after the application's interceptors, which
+    /// can add some.</summary>
     public async Task OnSavingAsync(CancellationToken cancellation)
     {
         _writing = [];
-
-        // EF Core does not report that a transaction was disposed. This call notices it, and marks it as rolled back.
-        CurrentTransaction();
-        _events.Refresh();
+        Transactions.Current();
+        _events.ForgetUntracked();
         foreach (UnsavedEvent one in _events.All)
         {
-            await one.SerializeAsync().WaitAsync(cancellation).NoContext();
-        }
-
-        List<UnsavedEvent> replaced = _events.ReplaceRepeated();
-        if (replaced is [var first, ..])
-        {
-            DatabaseLogMessages.Replaced(Logger, ContextName, replaced.Count, first.Row.Topic);
+            if (!_events.IsDropped(one))
+            {
+                await one.SerializeAsync().WaitAsync(cancellation).NoContext();
+            }
         }
     }
 
-    /// <summary>Completes the rows just before EF Core reads them.</summary>
-    public void OnWriting()
+    /// <summary>Checks and completes the rows, after EF Core has detected the changes and before it writes any.
+    /// </summary>
+    /// <returns>True if rows may have been detached.</returns>
+    public bool OnWriting()
     {
+        _events.IsAccepting = false;
+        bool needsCheck = _events.NeedsCheck;
+        if (needsCheck)
+        {
+            _events.DropTied();
+        }
+
+        // A handler of the change tracker's events can have added an event since OnSavingAsync.
+        _events.All.ForEach(one => one.SerializeAsync().GetAwaiter().GetResult());
+        if (needsCheck)
+        {
+            Check();
+        }
+
         _writing = [.. _events.All];
-        if (_writing is [])
-        {
-            return;
-        }
-
-        string? tenant = _outbox!.TenantOf(_db, _tenants);
-        foreach (UnsavedEvent one in _writing)
-        {
-            // A handler of the change tracker's events can have added an event since OnSavingAsync.
-            one.SerializeAsync().GetAwaiter().GetResult();
-            OutboxRecords.NameTenant(one.Row, tenant);
-        }
-
-        _doubted = _events.FindDoubt();
+        string? tenant = _writing is [] ? null : _outbox!.TenantOf(_db, _tenants);
+        _writing.ForEach(one => OutboxRecords.NameTenant(one.Row, tenant));
+        return needsCheck;
     }
 
-    public void OnSaveFailed() => _events.OnSaveFailed();
+    /// <summary>Notes that all statements of a save have succeeded. Without hooks, its end may not be reported.
+    /// </summary>
+    public void OnWritten() => _events.IsAccepting = HasHooks;
+
+    /// <param name="error">Null for a cancellation.</param>
+    public void OnSaveFailed(Exception? error)
+    {
+        _events.IsAccepting = false;
+        if (_events.All is not [] && (error is null || error != _refusal))
+        {
+            Transactions.Current();
+            _events.OnSaveIncomplete("a save has failed");
+        }
+    }
 
     /// <param name="count">The number of rows that the save has written.</param>
     public async Task OnSavedAsync(int count, bool isAsync, CancellationToken cancellation)
     {
-        AppTransaction? transaction = CurrentTransaction();
+        _events.IsAccepting = false;
+        List<UnsavedEvent> stored = _writing;
+        _writing = [];
+
+        // Only the rows of its events show that a save was not accepted.
+        bool staysTracked = stored is [var first, ..] && _events.IsUnsaved(first);
+        AppTransaction? transaction = Transactions.Current();
         if (count > 0)
         {
-            // Only the rows of its events show that a save was not accepted.
-            transaction?.OnWritten(staysTracked: _writing.Exists(one => _events.IsUnsaved(one.Row)));
+            transaction?.OnWritten(staysTracked);
         }
 
-        if (_writing is not [var first, ..])
+        if (stored is [])
         {
             return;
         }
 
-        _writing.ForEach(one => one.OnStored(transaction));
-        _writing = [];
-        _events.Refresh();
-        if (_doubted is var (doubted, doubt))
-        {
-            DatabaseLogMessages.Doubted(Logger, ContextName, doubted.Row.Topic, doubt.Cause, doubt.Remedy);
-        }
-
-        if (transaction is not null && first.Origin.Attempt.Strategy is null && !_events.All.Contains(first))
-        {
-            _fromBeforeStrategy = (first, StrategyAttempt.Current);
-        }
+        OnStored(stored, transaction, staysTracked);
 
         // The relay is woken when the events are committed. If EF Core may not see that commit, it is woken now too.
         Action announce = await _outbox!.AnnouncementOfAsync(_db, isAsync, cancellation).NoContext();
@@ -156,46 +173,33 @@ internal sealed class ContextEvents : IResettableService, IDisposable
 
     /// <summary>Saves the events that the application's interceptors have added after a save.</summary>
     public Task SaveLateEventsAsync(bool isAsync, CancellationToken cancellation) =>
-        SaveAloneAsync(_ => true, isAsync, cancellation);
+        SaveAloneAsync(events => events.Exists(one => one.TriedAt is null), isAsync, cancellation);
 
-    /// <summary>Notes a write without a save, such as that of <c>ExecuteUpdate</c>.</summary>
-    public void OnStatement() => CurrentTransaction()?.OnWritten(staysTracked: false);
-
-    public void OnUsing(Guid transactionId) => _foreignId = transactionId;
-
-    /// <summary>Before a commit or a savepoint, saves the events that describe the transaction's writes.</summary>
-    /// <remarks>An event from before the transaction waits for the next save, because the transaction may only draw a
-    /// number for its order. A transaction without writes may be that of a handler which has given up.</remarks>
-    public Task SaveDueEventsAsync(bool isAsync, CancellationToken cancellation) =>
-        CurrentTransaction() is { HasWritten: true } transaction
-            ? SaveAloneAsync(one => one.Origin.Transaction == transaction, isAsync, cancellation)
-            : Task.CompletedTask;
-
-    public void OnSavepoint() => _events.OnSavepoint();
-
-    public void OnRolledBackToSavepoint() => _events.OnRolledBackToSavepoint();
-
-    /// <summary>Notes an explicit rollback. For a transaction of <c>UseTransaction</c>, nothing else shows it.
-    /// </summary>
-    public void OnRolledBack(Guid transactionId)
+    /// <summary>Before a commit or a savepoint, saves the events that describe the transaction's writes, and the events
+    /// that are true in any case.</summary>
+    /// <remarks>The outbox does not guess what the other events mean, so a commit refuses them.</remarks>
+    public Task SaveDueEventsAsync(AppTransaction transaction, bool isAsync, CancellationToken cancellation)
     {
-        if (_transaction?.Is(transactionId) == true)
-        {
-            _transaction.End(TransactionStatus.Aborted);
-        }
+        return SaveAloneAsync(
+            events => events.TrueForAll(one => one.IsKept) || events.Exists(IsDue), isAsync, cancellation);
+
+        bool IsDue(UnsavedEvent one) => transaction.HasWritten && one.Transaction == transaction && one.TriedAt is null;
     }
 
-    public void OnCommitted()
+    public async Task OnCommittingAsync(AppTransaction transaction, bool isAsync, CancellationToken cancellation)
     {
-        _fromBeforeStrategy = null;
-        _transaction?.End(TransactionStatus.Committed);
+        await SaveDueEventsAsync(transaction, isAsync, cancellation).NoContext();
+        if (Transactions.FindRefusalOfCommit(transaction) is { } refusal)
+        {
+            throw refusal;
+        }
     }
 
     /// <summary>Runs when the context is disposed, or returns to its pool.</summary>
     public void ResetState()
     {
-        _transaction?.Leave();
-        if (_events.Remaining().FirstOrDefault(IsLostUnnoticed) is { } lost)
+        Transactions.End();
+        if (_events.Pending().Find(IsLostUnnoticed) is { } lost)
         {
             DatabaseLogMessages.NeverSaved(Logger, ContextName, lost.Row.Topic);
         }
@@ -203,9 +207,7 @@ internal sealed class ContextEvents : IResettableService, IDisposable
         _events.End();
         _writing = [];
         _tenants = null;
-        _transaction = null;
-        _doubted = null;
-        _fromBeforeStrategy = null;
+        _refusal = null;
     }
 
     public Task ResetStateAsync(CancellationToken cancellationToken = default)
@@ -217,13 +219,42 @@ internal sealed class ContextEvents : IResettableService, IDisposable
     public void Dispose() => ResetState();
 
     // The application knows of a failed save or a rollback, but may not know that it has added an event after its last
-    // save, or that it has committed without one.
-    private static bool IsLostUnnoticed(UnsavedEvent one) => one.Origin.Transaction switch
+    // save, or that no save has followed for an event that it has kept.
+    private static bool IsLostUnnoticed(UnsavedEvent one) =>
+        one.IsKept || (one.TriedAt is null && one.Transaction is not { IsRolledBack: true });
+
+    private void Check()
     {
-        { IsCommitted: true, HasWritten: true } => true,
-        { IsRolledBack: true } => false,
-        _ => !one.IsTried,
-    };
+        ChangeSet save = _events.CopyChanges();
+        if (_events.ReplaceRepeated(save) is [var first, ..] replaced)
+        {
+            DatabaseLogMessages.Replaced(Logger, ContextName, replaced.Count, first.Row.Topic);
+        }
+
+        _refusal = _events.Check(save);
+        if (_refusal is not null)
+        {
+            throw _refusal;
+        }
+    }
+
+    private void OnStored(List<UnsavedEvent> stored, AppTransaction? transaction, bool staysTracked)
+    {
+        long now = _events.Tick();
+        stored.ForEach(one => one.OnStored(now));
+        _events.ForgetUntracked();
+        if (transaction?.Attempt.Strategy is { } strategy)
+        {
+            transaction.SavedFromBeforeStrategy.AddRange(stored.Where(one => one.Attempt.Strategy != strategy));
+        }
+
+        // If the transaction is rolled back, this save counts as failed. EF Core does not report that a transaction is
+        // disposed, so the values must be copied before the application can change them.
+        if (staysTracked && transaction is not null)
+        {
+            _events.OnSaveIncomplete("a save was not accepted");
+        }
+    }
 
     private void OnDropped(UnsavedEvent dropped)
     {
@@ -231,13 +262,18 @@ internal sealed class ContextEvents : IResettableService, IDisposable
         DatabaseLogMessages.Dropped(Logger, ContextName, dropped.Row.Topic, dropped.Entity!.GetType().Name, reason);
     }
 
-    /// <summary>Saves if an event is due that no save has tried, unless that would also write a change that the
-    /// application has not asked to save, or a row that it has saved without accepting it.</summary>
-    private async Task SaveAloneAsync(Predicate<UnsavedEvent> isDue, bool isAsync, CancellationToken cancellation)
+    /// <summary>Saves if the unsaved events are due, unless that would also write a change that the application has not
+    /// asked to save, or a row that it has saved without accepting it.</summary>
+    private async Task SaveAloneAsync(
+        Predicate<List<UnsavedEvent>> areDue, bool isAsync, CancellationToken cancellation)
     {
-        _events.Refresh();
-        if (_isSavingAlone || !_events.All.Exists(one => !one.IsTried && isDue(one))
-            || _events.All.Exists(one => one.IsStored) || _events.Changes().Any())
+        if (_isSavingAlone || _events.All is [] || _events.All.Exists(one => one.IsStored && _events.IsUnsaved(one)))
+        {
+            return;
+        }
+
+        _events.DetectChanges();
+        if (_events.Pending() is not [_, ..] pending || !areDue(pending) || _events.HasChanges)
         {
             return;
         }
@@ -260,29 +296,6 @@ internal sealed class ContextEvents : IResettableService, IDisposable
         }
     }
 
-    /// <summary>Returns the transaction in which the context works now, and leaves the previous one.</summary>
-    private AppTransaction? CurrentTransaction()
-    {
-        object? identity = SqlTable.TransactionOf(_db);
-        if (_transaction?.Is(identity) == true)
-        {
-            return _transaction;
-        }
-
-        // A strategy repeats only the code inside it, and EF Core regards the row as saved. Saving the event again
-        // could send it without its order, which EF Core also regards as saved.
-        _transaction?.Leave();
-        if (_fromBeforeStrategy is var (lost, attempt) && _transaction is { IsRolledBack: true }
-            && StrategyAttempt.Current.Repeats(attempt))
-        {
-            DatabaseLogMessages.Undone(Logger, ContextName, lost.Row.Topic);
-        }
-
-        _fromBeforeStrategy = null;
-        _transaction = identity is null ? null : new(identity) { IsForeign = !HasHooks || identity.Equals(_foreignId) };
-        return _transaction;
-    }
-
     // EF Core reports a concurrency conflict only through this event. A pool removes the handlers of a context, so each
     // use of the context must subscribe again.
     private void Listen()
@@ -299,18 +312,22 @@ internal sealed class ContextEvents : IResettableService, IDisposable
         }
     }
 
-    private void OnSaveFailed(object? sender, SaveChangesFailedEventArgs failed) => OnSaveFailed();
+    private void OnSaveFailed(object? sender, SaveChangesFailedEventArgs failed) => OnSaveFailed(failed.Exception);
 
     private void OnSavingWithoutHooks(object? sender, SavingChangesEventArgs saving)
     {
-        OnSaveStarting();
         OnSavingAsync(CancellationToken.None).GetAwaiter().GetResult();
+        if (_events.NeedsCheck)
+        {
+            _events.DetectChanges();
+        }
+
         OnWriting();
     }
 
     private void OnSavedWithoutHooks(object? sender, SavedChangesEventArgs saved)
     {
-        _writing = _events.All.FindAll(one => !saved.AcceptAllChangesOnSuccess || !_events.IsUnsaved(one.Row));
+        _writing = _events.All.FindAll(one => !saved.AcceptAllChangesOnSuccess || !_events.IsUnsaved(one));
         OnSavedAsync(saved.EntitiesSavedCount, isAsync: false, CancellationToken.None).GetAwaiter().GetResult();
     }
 }

@@ -1,3 +1,4 @@
+using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Metadata;
 using Microsoft.EntityFrameworkCore.Storage;
 using Microsoft.EntityFrameworkCore.Update;
@@ -10,11 +11,15 @@ namespace KRaftSharp.Client.EntityFrameworkCore;
 /// price than the database. An event that is inserted after the update follows the order of that lock.</remarks>
 internal sealed class EventsLastPreparer(ICommandBatchPreparer inner, ContextEvents events) : ICommandBatchPreparer
 {
-    // EF Core begins its own transaction after the first batch, and disposes the enumerator after the commit.
+    // EF Core begins its own transaction after it has taken the first batch, and commits after the end of this method.
     public IEnumerable<ModificationCommandBatch> BatchCommands(
         IList<IUpdateEntry> entries, IUpdateAdapter updateAdapter)
     {
-        events.OnWriting();
+        if (events.OnWriting())
+        {
+            RemoveDetached(entries);
+        }
+
         events.IsWriting = true;
         try
         {
@@ -35,6 +40,8 @@ internal sealed class EventsLastPreparer(ICommandBatchPreparer inner, ContextEve
                     yield return part == parts[^1] ? batch : new FollowedBatch(batch);
                 }
             }
+
+            events.OnWritten();
         }
         finally
         {
@@ -52,6 +59,14 @@ internal sealed class EventsLastPreparer(ICommandBatchPreparer inner, ContextEve
         inner.ResetStateAsync(cancellationToken);
 
     private static bool IsEvent(IUpdateEntry entry) => entry.EntityType.ClrType == typeof(KafkaOutboxRow);
+
+    // EF Core has listed the entries of the save before the outbox has dropped or replaced some events.
+    private static void RemoveDetached(IList<IUpdateEntry> entries)
+    {
+        List<IUpdateEntry> tracked = [.. entries.Where(entry => entry.EntityState != EntityState.Detached)];
+        entries.Clear();
+        tracked.ForEach(entries.Add);
+    }
 
     private static List<IList<IUpdateEntry>> PartsOf(IList<IUpdateEntry> entries)
     {

@@ -13,17 +13,16 @@ internal sealed class SaveHooks(ISaveChangesInterceptor? application, ContextEve
 
     public InterceptionResult<int> SavingChanges(DbContextEventData eventData, InterceptionResult<int> result)
     {
-        events.OnSaveStarting();
         try
         {
             result = _inner.SavingChanges(eventData, result);
             events.OnSavingAsync(CancellationToken.None).GetAwaiter().GetResult();
             return result;
         }
-        catch
+        catch (Exception error)
         {
             // EF Core does not report a save that an interceptor has refused, for example after a validation.
-            events.OnSaveFailed();
+            events.OnSaveFailed(error);
             throw;
         }
     }
@@ -31,16 +30,15 @@ internal sealed class SaveHooks(ISaveChangesInterceptor? application, ContextEve
     public async ValueTask<InterceptionResult<int>> SavingChangesAsync(
         DbContextEventData eventData, InterceptionResult<int> result, CancellationToken cancellationToken)
     {
-        events.OnSaveStarting();
         try
         {
             result = await _inner.SavingChangesAsync(eventData, result, cancellationToken).NoContext();
             await events.OnSavingAsync(cancellationToken).NoContext();
             return result;
         }
-        catch
+        catch (Exception error)
         {
-            events.OnSaveFailed();
+            events.OnSaveFailed(error);
             throw;
         }
     }
@@ -64,25 +62,25 @@ internal sealed class SaveHooks(ISaveChangesInterceptor? application, ContextEve
 
     public void SaveChangesFailed(DbContextErrorEventData eventData)
     {
-        events.OnSaveFailed();
+        events.OnSaveFailed(eventData.Exception);
         _inner.SaveChangesFailed(eventData);
     }
 
     public Task SaveChangesFailedAsync(DbContextErrorEventData eventData, CancellationToken cancellationToken)
     {
-        events.OnSaveFailed();
+        events.OnSaveFailed(eventData.Exception);
         return _inner.SaveChangesFailedAsync(eventData, cancellationToken);
     }
 
     public void SaveChangesCanceled(DbContextEventData eventData)
     {
-        events.OnSaveFailed();
+        events.OnSaveFailed(error: null);
         _inner.SaveChangesCanceled(eventData);
     }
 
     public Task SaveChangesCanceledAsync(DbContextEventData eventData, CancellationToken cancellationToken)
     {
-        events.OnSaveFailed();
+        events.OnSaveFailed(error: null);
         return _inner.SaveChangesCanceledAsync(eventData, cancellationToken);
     }
 

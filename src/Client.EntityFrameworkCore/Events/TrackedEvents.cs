@@ -5,227 +5,253 @@ using Microsoft.EntityFrameworkCore.Update;
 
 namespace KRaftSharp.Client.EntityFrameworkCore;
 
-/// <summary>The unsaved events of a context. Each is a row in the change tracker, until a save stores it or one of
-/// the rules of docs/develop/outbox.md takes it out.</summary>
-/// <remarks>EF Core does not reset a context after a failed save. If a sale meets a concurrency conflict and the
-/// application gives it up, its event stays unless it is tied to the product. Only the application knows whether the
-/// event says "sold" or "a customer has asked".</remarks>
+/// <summary>The unsaved events of a context. Each is a row in the change tracker, until a save stores it, the
+/// application drops it, or a retry replaces it.</summary>
+/// <remarks>EF Core does not reset a context after a failure, so the events stay while the application changes its
+/// work. This class notes what happens to them, in the order of a logical clock, for the next
+/// <see cref="SaveCheck"/>.</remarks>
 /// <param name="onDropped">Gets each unsaved event that is dropped because of its tie.</param>
 internal sealed class TrackedEvents(DbContext db, Action<UnsavedEvent> onDropped)
 {
-    private readonly Dictionary<object, List<UnsavedEvent>> _tied = new(ReferenceEqualityComparer.Instance);
-
     // Reads the tracked entries without detecting changes, and also while the context is being disposed.
     private IUpdateAdapter? _tracker;
-    private UndoneChanges _undone = new();
-    private RepeatedEvents _repeated = new();
-    private int? _changesOfRetry;
-    private int _places;
-    private int _savepoints;
+    private EventTies? _ties;
+    private DiscardedChanges? _discarded;
+    private StrategyLeftovers? _leftovers;
+    private long _clock;
+    private long _keptAt;
+
+    // The moment of the latest Remove, or 0 if a failure has followed it.
+    private long _chosenAt;
 
     public List<UnsavedEvent> All { get; } = [];
 
-    public bool IsUnsaved(KafkaOutboxRow row) => db.Entry(row).State == EntityState.Added;
+    /// <summary>True while EF Core accepts the changes of a save, which resets and detaches entities too.</summary>
+    public bool IsAccepting { get; set; }
 
-    /// <summary>Returns the application's entities that the next save changes.</summary>
-    /// <remarks>A save marks all owned values of a changed entity as modified, without any property. If it fails, a
-    /// reload of that entity leaves them so.</remarks>
-    public IEnumerable<EntityEntry> Changes() => db.ChangeTracker.Entries().Where(entry =>
-        entry is { State: not EntityState.Unchanged, Entity: not KafkaOutboxRow }
-        && (entry.State != EntityState.Modified || !entry.Metadata.IsOwned()
-            || entry.Properties.Any(property => property.IsModified)));
+    public bool NeedsCheck => _discarded is { IsEmpty: false } || All.Exists(one => one.NeedsCheck);
+
+    /// <summary>True if the next save would write an entity of the application. It detects no changes.</summary>
+    public bool HasChanges => _tracker!.Entries.Any(RowChange.IsChange);
+
+    /// <summary>Returns a moment that is later than all earlier ones.</summary>
+    public long Tick() => ++_clock;
+
+    public bool IsUnsaved(UnsavedEvent one) => StateOf(one.Row) == EntityState.Added;
 
     /// <param name="transaction">The transaction in which the context works, or null.</param>
     /// <returns>The id of the event.</returns>
     public Guid Add(UnsavedEvent added, AppTransaction? transaction)
     {
-        // EF Core does not report a Clear. One row shows it, so that many calls of Add need no quadratic time.
-        if (All is [.., var last] && !IsUnsaved(last.Row))
+        added.OnAdded(Tick(), transaction, StrategyAttempt.Current);
+        if (_leftovers?.TakeEqual(added) is { } old && IsUnsaved(old))
         {
-            Refresh();
+            // The old event keeps its id, so that an inbox skips the repetition if the failed attempt has committed.
+            old.RepeatAs(added);
+            Follow(old);
+            return old.Row.EventId;
         }
 
-        if (All is [])
-        {
-            // A pool removes the handlers of a context, so each use of the context must subscribe again.
-            _tracker ??= db.GetService<IUpdateAdapterFactory>().Create();
-            db.ChangeTracker.StateChanged -= OnStateChanged;
-            db.ChangeTracker.StateChanged += OnStateChanged;
-        }
-
-        // The search for a change reads all entities, so it runs once for each save.
-        bool followsAChange =
-            All is [.., { IsTried: false } previous] ? previous.Origin.FollowsAChange : HasAnyChange();
-        added.OnAdded(new(transaction, StrategyAttempt.Current, followsAChange, _undone.Count, _savepoints), _places);
-        _places++;
-        UnsavedEvent tracked = Track(added);
-        if (tracked.Entity is { } entity)
-        {
-            _tied.TryAdd(entity, []);
-            _tied[entity].Add(tracked);
-        }
-
-        return tracked.Row.EventId;
+        Track(added);
+        return added.Row.EventId;
     }
 
     public bool Remove(Guid id)
     {
-        if (All.Find(one => one.Row.EventId == id) is not { IsStored: false } found || !IsUnsaved(found.Row))
+        if (All.Find(one => one.Row.EventId == id) is not { IsStored: false } found || !IsUnsaved(found))
         {
             return false;
         }
 
-        Detach(found.Row);
-        _undone.OnTakenBack();
+        Detach(found);
+        _chosenAt = Tick();
         return All.Remove(found);
     }
 
-    /// <summary>Takes out the rows of dropped events, and forgets the events whose rows are saved or gone.</summary>
-    /// <remarks>A saved row is detached too. After a rollback, SQLite gives its id to the next row, and EF Core cannot
-    /// track two rows with one id.</remarks>
-    public void Refresh()
+    // A call after each Add looks only at the new event, so that many calls need no quadratic time.
+    public void Keep()
     {
-        HashSet<UnsavedEvent> gone =
-            [.. All.Where(one => !IsUnsaved(one.Row) || IsDropped(one, entity => db.Entry(entity).State))];
-        All.RemoveAll(gone.Contains);
-        foreach (UnsavedEvent one in gone)
+        for (int at = All.Count - 1; at >= 0 && !(All[at].IsKept && All[at].AddedAt < _keptAt); at--)
         {
-            if (!one.IsInDatabase && IsUnsaved(one.Row))
-            {
-                onDropped(one);
-            }
-
-            Detach(one.Row);
+            All[at].Keep(IsDropped(All[at]));
         }
 
-        if (All is [])
+        _keptAt = Tick();
+    }
+
+    /// <summary>Forgets the events whose rows are saved or gone. EF Core does not report a <c>Clear</c>.</summary>
+    /// <remarks>A saved row is detached too. After a rollback, SQLite gives its id to the next row, and EF Core cannot
+    /// track two rows with one id.</remarks>
+    public void ForgetUntracked() => TakeOut(one => !IsUnsaved(one));
+
+    public void DetectChanges()
+    {
+        if (db.ChangeTracker.AutoDetectChangesEnabled)
         {
-            Forget();
+            db.ChangeTracker.DetectChanges();
         }
     }
 
-    /// <summary>Returns the events that the context would take with it if it ended now.</summary>
-    public IEnumerable<UnsavedEvent> Remaining() =>
-        StillTracked(TrackedStates()).Where(one => one is { IsStored: false, Tie: TieState.Untied or TieState.Tied });
+    public bool IsDropped(UnsavedEvent one) => one.IsDropped(StateOf);
+
+    /// <summary>Takes out the events that their ties drop. The changes must be detected, because that can detach an
+    /// orphan, or attach an entity again.</summary>
+    public void DropTied()
+    {
+        All.FindAll(one => !one.IsInDatabase && IsDropped(one)).ForEach(onDropped);
+        TakeOut(IsDropped);
+    }
+
+    /// <summary>Lets each event that repeats one of a failed save take its place. All must be serialized.</summary>
+    /// <returns>The events that were replaced.</returns>
+    public List<UnsavedEvent> ReplaceRepeated(ChangeSet save)
+    {
+        List<UnsavedEvent> replaced = [];
+        foreach ((UnsavedEvent old, UnsavedEvent one) in RepeatedEvents.Pair(All, save))
+        {
+            old.RepeatAs(one);
+            old.TakeIdentityOf(one);
+            Follow(old);
+            replaced.Add(one);
+        }
+
+        TakeOut(replaced.ToHashSet().Contains);
+        return replaced;
+    }
+
+    public ChangeSet CopyChanges() => new(_tracker!.Entries);
+
+    /// <summary>Returns the refusal of a save, or null if all its events may be stored.</summary>
+    public InvalidOperationException? Check(ChangeSet save)
+    {
+        SaveCheck check = new(All, save, _discarded?.LatestMissingFrom(save));
+        foreach (UnsavedEvent one in All)
+        {
+            if (check.FindCause(one, isChosen: one.AddedAt < _chosenAt) is { } cause)
+            {
+                return Refusals.OfSave(db, one, cause);
+            }
+        }
+
+        All.ForEach(one => one.OnChecked());
+        _discarded = null;
+        return null;
+    }
+
+    /// <summary>Notes that a save has ended, and that the context still has its changes and events.</summary>
+    /// <param name="outcome">What has happened, in the words of a refusal.</param>
+    public void OnSaveIncomplete(string outcome)
+    {
+        long now = Tick();
+        _chosenAt = 0;
+        All.ForEach(one => one.OnTried(now));
+        if (All.FindAll(one => one is { Failure: null, IsKept: false }) is [_, ..] first)
+        {
+            DetectChanges();
+            FailedSave failure = new(now, CopyChanges(), outcome);
+            first.ForEach(one => one.OnSaveFailed(failure));
+        }
+    }
+
+    /// <param name="affected">The events whose work may be undone.</param>
+    public void OnRollback(Rollback rollback, List<UnsavedEvent> affected)
+    {
+        _chosenAt = 0;
+        affected.ForEach(one => one.OnRollback(rollback));
+    }
+
+    public void OnRetry(StrategyAttempt retry)
+    {
+        long now = Tick();
+        _chosenAt = 0;
+        _leftovers = new(retry, All);
+        All.ForEach(one => one.OnRetry(retry, now));
+    }
+
+    /// <summary>Tracks those events again that EF Core regards as saved, although a rollback has undone their save.
+    /// </summary>
+    public void Restore(List<UnsavedEvent> events, Rollback rollback)
+    {
+        ForgetUntracked();
+        foreach (UnsavedEvent one in events.Where(one => one.IsStored && !IsUnsaved(one)))
+        {
+            one.Restore(rollback, Tick());
+            Track(one);
+        }
+    }
+
+    /// <summary>Returns the events that are neither in the database nor dropped. It detects no changes, and works while
+    /// the context is being disposed.</summary>
+    public List<UnsavedEvent> Pending()
+    {
+        Func<object, EntityState> stateOf = TrackedStates();
+        return All.FindAll(one => IsOnlyTracked(one, stateOf) && !one.IsDropped(stateOf));
+    }
 
     /// <summary>Forgets all events at the end of the context, and reports those that no save has dropped yet.</summary>
     public void End()
     {
         Func<object, EntityState> stateOf = TrackedStates();
-        foreach (UnsavedEvent one in StillTracked(stateOf).Where(one => !one.IsInDatabase && IsDropped(one, stateOf)))
-        {
-            onDropped(one);
-        }
-
-        Forget();
+        All.FindAll(one => IsOnlyTracked(one, stateOf) && one.IsDropped(stateOf)).ForEach(onDropped);
+        All.Clear();
+        ForgetHistory();
     }
 
-    /// <summary>Counts the changes of a save that follows a failed one. It runs before the application's interceptors,
-    /// so that the audit rows which they add to each save do not make a retry look larger.</summary>
-    public void OnSaveStarting() =>
-        _changesOfRetry = All.Exists(one => one.Failure is not null) ? Changes().Count() : null;
+    private static bool IsOnlyTracked(UnsavedEvent one, Func<object, EntityState> stateOf) =>
+        !one.IsInDatabase && stateOf(one.Row) == EntityState.Added;
 
-    public void OnSaveFailed()
+    private void Track(UnsavedEvent one)
     {
+        // One row shows a Clear, so that many calls of Add need no quadratic time.
+        if (All is [.., var last] && !IsUnsaved(last))
+        {
+            ForgetUntracked();
+        }
+
         if (All is [])
         {
-            return;
+            _tracker ??= db.GetService<IUpdateAdapterFactory>().Create();
+
+            // A pool removes the handlers of a context, so each use of the context must subscribe again.
+            db.ChangeTracker.StateChanging -= OnStateChanging;
+            db.ChangeTracker.StateChanging += OnStateChanging;
         }
 
-        FailedSave failure = new([.. Changes().Select(entry => entry.Entity)]);
-        _undone.OnSaveFailed(failure);
-        All.ForEach(one => one.OnSaveFailed(failure));
+        db.Add(one.Row);
+        All.Add(one);
+        Follow(one);
     }
 
-    public void OnSavepoint() => _savepoints++;
-
-    // EF Core does not name the savepoint. Whichever it is, the rollback covers all that came after the latest one.
-    public void OnRolledBackToSavepoint() =>
-        All.FindAll(one => one.Origin.SavepointsBefore == _savepoints).ForEach(one => one.OnPartUndone());
-
-    /// <summary>Lets each event that repeats one of a failed save take its place. All must be serialized.</summary>
-    /// <returns>The events that were replaced.</returns>
-    public List<UnsavedEvent> ReplaceRepeated()
+    private void Follow(UnsavedEvent one)
     {
-        List<UnsavedEvent> replaced = [];
-        if (_changesOfRetry is { } changes)
+        if (one.Entity is not null)
         {
-            var pairs = All.GroupBy(one => one.Address)
-                .SelectMany(ofKey => RepeatedEvents.Pair(ofKey, changes, _undone.CoversFailedSaves));
-            foreach ((UnsavedEvent old, UnsavedEvent one) in pairs)
-            {
-                KafkaOutboxRow spare = one.Row;
-                one.TakePlaceOf(old);
-                Detach(spare);
-                replaced.Add(old);
-            }
-
-            All.RemoveAll(replaced.ToHashSet().Contains);
+            _ties ??= new(db);
+            _ties.Follow(one);
         }
-
-        All.ForEach(one => one.OnCompared());
-        return replaced;
     }
 
-    /// <summary>Returns an event of the current save that may describe work which was given up, or null.</summary>
-    /// <remarks>A rollback is reported first, because the remedies for the other doubts would not be enough.</remarks>
-    public (UnsavedEvent Event, Doubt Doubt)? FindDoubt()
+    private void TakeOut(Func<UnsavedEvent, bool> isGone)
     {
-        if (All.Find(IsFromRolledBackWork) is { } rolledBack)
+        HashSet<UnsavedEvent> gone = [.. All.Where(isGone)];
+        All.RemoveAll(gone.Contains);
+        foreach (UnsavedEvent one in gone)
         {
-            return (rolledBack, Doubt.RolledBack(rolledBack));
+            Detach(one);
         }
 
-        if (RepeatedEvents.FindRival(All, StrategyAttempt.Current) is { } rival)
+        if (All is [])
         {
-            return (rival, Doubt.Repeated);
+            ForgetHistory();
         }
-
-        Func<object, EntityState> stateOf = TrackedStates();
-        return _undone.FindDoubt(All, entity => stateOf(entity) is not (EntityState.Unchanged or EntityState.Detached));
     }
 
-    private static bool IsDropped(UnsavedEvent one, Func<object, EntityState> stateOf) => one.Tie switch
+    private void ForgetHistory()
     {
-        TieState.Detached => true,
-        TieState.Reset or TieState.ResetAfterFailure => stateOf(one.Entity!) == EntityState.Unchanged,
-        _ => false,
-    };
-
-    // If the transaction has only had a failed save, or one that was not accepted, the context still has the changes
-    // of the event. The next save then repeats both.
-    private static bool IsFromRolledBackWork(UnsavedEvent one) =>
-        one.Origin.Transaction is { IsRolledBack: true } transaction
-        && (transaction.HasUntrackedWrites || !one.IsTried);
-
-    /// <summary>Returns the event that stands for an added one from now on.</summary>
-    private UnsavedEvent Track(UnsavedEvent added)
-    {
-        UnsavedEvent? old = _repeated.TakeLeftover(All, added);
-        if (old is not null && IsUnsaved(old.Row))
-        {
-            // The old event keeps its id, so that an inbox skips the repetition if the failed attempt has committed.
-            old.RepeatAs(added);
-            return old;
-        }
-
-        db.Add(added.Row);
-        All.Add(added);
-        return added;
+        _ties?.Clear();
+        _discarded = null;
+        _leftovers = null;
     }
-
-    private void Forget()
-    {
-        All.Clear();
-        _tied.Clear();
-        _undone = new();
-        _repeated = new();
-        _changesOfRetry = null;
-        _places = 0;
-    }
-
-    private IEnumerable<UnsavedEvent> StillTracked(Func<object, EntityState> stateOf) =>
-        All.Where(one => stateOf(one.Row) == EntityState.Added);
 
     /// <summary>Returns a lookup of states that detects no changes. Its first use reads all entries.</summary>
     private Func<object, EntityState> TrackedStates()
@@ -250,45 +276,20 @@ internal sealed class TrackedEvents(DbContext db, Action<UnsavedEvent> onDropped
         return states;
     }
 
-    // DetectChanges must not run here. It could delete a child that the application has just taken from one parent, and
-    // is about to give to another.
-    private bool HasAnyChange()
-    {
-        IEnumerable<IUpdateEntry> entries =
-            _tracker!.Entries.Where(entry => entry.EntityType.ClrType != typeof(KafkaOutboxRow));
-        return entries.Any(entry => entry.EntityState != EntityState.Unchanged)
-            || entries.Any(entry => entry.EntityType.GetFlattenedProperties().Any(it =>
-                entry.CanHaveOriginalValue(it)
-                && !it.GetValueComparer().Equals(entry.GetCurrentValue(it), entry.GetOriginalValue(it))));
-    }
+    private EntityState StateOf(object entity) => db.Entry(entity).State;
 
-    private void Detach(KafkaOutboxRow row) => db.Entry(row).State = EntityState.Detached;
+    private void Detach(UnsavedEvent one) => db.Entry(one.Row).State = EntityState.Detached;
 
-    private void OnStateChanged(object? sender, EntityStateChangedEventArgs change)
+    private void OnStateChanging(object? sender, EntityStateChangingEventArgs change)
     {
-        object entity = change.Entry.Entity;
-        if (All is [] || entity is KafkaOutboxRow
+        if (All is [] || IsAccepting || change.Entry.Entity is KafkaOutboxRow
             || change.NewState is not (EntityState.Detached or EntityState.Unchanged))
         {
             return;
         }
 
-        _undone.OnDetachedOrReset(change);
-        foreach (UnsavedEvent one in _tied.GetValueOrDefault(entity)?.Where(one => one.Entity == entity) ?? [])
-        {
-            if (change.NewState == EntityState.Detached)
-            {
-                one.OnEntityDetached();
-            }
-            else
-            {
-                one.OnEntityReset();
-            }
-
-            if (one.Tie is TieState.Detached or TieState.ResetAfterFailure)
-            {
-                _undone.OnTakenBack();
-            }
-        }
+        _discarded ??= new(_tracker!);
+        _discarded.OnLeaving(change, Tick());
+        _ties?.OnLeaving(change);
     }
 }

@@ -1,18 +1,38 @@
 using System.Data.Common;
+using System.Transactions;
 using Microsoft.EntityFrameworkCore.Diagnostics;
 
 namespace KRaftSharp.Client.EntityFrameworkCore;
 
-/// <summary>Reports the application's commits, rollbacks and savepoints to the <see cref="ContextEvents"/> of their
-/// context.</summary>
+/// <summary>Reports the application's transactions and savepoints to the <see cref="ContextEvents"/> of their context.
+/// </summary>
+/// <remarks>The transaction or the savepoint that EF Core creates for a single save is part of that save.</remarks>
 internal sealed class TransactionHooks(ContextEvents events) : IDbTransactionInterceptor
 {
-    // The transaction or the savepoint that EF Core creates for a single save is part of that save.
-    private ContextEvents? Listener => events.IsWriting ? null : events;
+    private ContextTransactions Transactions => events.Transactions;
+
+    public DbTransaction TransactionStarted(
+        DbConnection connection, TransactionEndEventData eventData, DbTransaction result)
+    {
+        if (events.IsWriting)
+        {
+            Transactions.OnBegunBySave(eventData.TransactionId);
+        }
+        else
+        {
+            Transactions.OnBegun(eventData.TransactionId, isForeign: false);
+        }
+
+        return result;
+    }
+
+    public ValueTask<DbTransaction> TransactionStartedAsync(
+        DbConnection connection, TransactionEndEventData eventData, DbTransaction result,
+        CancellationToken cancellationToken) => new(TransactionStarted(connection, eventData, result));
 
     public DbTransaction TransactionUsed(DbConnection connection, TransactionEventData eventData, DbTransaction result)
     {
-        events.OnUsing(eventData.TransactionId);
+        Transactions.OnBegun(eventData.TransactionId, isForeign: true);
         return result;
     }
 
@@ -21,25 +41,44 @@ internal sealed class TransactionHooks(ContextEvents events) : IDbTransactionInt
         CancellationToken cancellationToken) => new(TransactionUsed(connection, eventData, result));
 
     public InterceptionResult TransactionCommitting(
-        DbTransaction transaction, TransactionEventData eventData, InterceptionResult result) =>
-        SaveAsync(result, isAsync: false, CancellationToken.None).GetAwaiter().GetResult();
+        DbTransaction transaction, TransactionEventData eventData, InterceptionResult result)
+    {
+        BeforeCommitAsync(isAsync: false, CancellationToken.None).GetAwaiter().GetResult();
+        return result;
+    }
 
-    public ValueTask<InterceptionResult> TransactionCommittingAsync(
+    public async ValueTask<InterceptionResult> TransactionCommittingAsync(
         DbTransaction transaction, TransactionEventData eventData, InterceptionResult result,
-        CancellationToken cancellationToken) => new(SaveAsync(result, isAsync: true, cancellationToken));
+        CancellationToken cancellationToken)
+    {
+        await BeforeCommitAsync(isAsync: true, cancellationToken).NoContext();
+        return result;
+    }
 
     // Otherwise a later save would store the event after the savepoint, and a rollback to the savepoint would undo the
     // event, but keep the write that it describes.
     public InterceptionResult CreatingSavepoint(
-        DbTransaction transaction, TransactionEventData eventData, InterceptionResult result) =>
-        TransactionCommitting(transaction, eventData, result);
+        DbTransaction transaction, TransactionEventData eventData, InterceptionResult result)
+    {
+        BeforeSavepointAsync(isAsync: false, CancellationToken.None).GetAwaiter().GetResult();
+        return result;
+    }
 
-    public ValueTask<InterceptionResult> CreatingSavepointAsync(
+    public async ValueTask<InterceptionResult> CreatingSavepointAsync(
         DbTransaction transaction, TransactionEventData eventData, InterceptionResult result,
-        CancellationToken cancellationToken) =>
-        TransactionCommittingAsync(transaction, eventData, result, cancellationToken);
+        CancellationToken cancellationToken)
+    {
+        await BeforeSavepointAsync(isAsync: true, cancellationToken).NoContext();
+        return result;
+    }
 
-    public void CreatedSavepoint(DbTransaction transaction, TransactionEventData eventData) => Listener?.OnSavepoint();
+    public void CreatedSavepoint(DbTransaction transaction, TransactionEventData eventData)
+    {
+        if (OfApplication() is { } current)
+        {
+            Transactions.OnSavepoint(current);
+        }
+    }
 
     public Task CreatedSavepointAsync(
         DbTransaction transaction, TransactionEventData eventData, CancellationToken cancellationToken)
@@ -48,8 +87,13 @@ internal sealed class TransactionHooks(ContextEvents events) : IDbTransactionInt
         return Task.CompletedTask;
     }
 
-    public void RolledBackToSavepoint(DbTransaction transaction, TransactionEventData eventData) =>
-        Listener?.OnRolledBackToSavepoint();
+    public void RolledBackToSavepoint(DbTransaction transaction, TransactionEventData eventData)
+    {
+        if (OfApplication() is { } current)
+        {
+            Transactions.OnRolledBackToSavepoint(current);
+        }
+    }
 
     public Task RolledBackToSavepointAsync(
         DbTransaction transaction, TransactionEventData eventData, CancellationToken cancellationToken)
@@ -59,7 +103,7 @@ internal sealed class TransactionHooks(ContextEvents events) : IDbTransactionInt
     }
 
     public void TransactionCommitted(DbTransaction transaction, TransactionEndEventData eventData) =>
-        Listener?.OnCommitted();
+        Transactions.OnEnded(eventData.TransactionId, TransactionStatus.Committed);
 
     public Task TransactionCommittedAsync(
         DbTransaction transaction, TransactionEndEventData eventData, CancellationToken cancellationToken)
@@ -68,8 +112,9 @@ internal sealed class TransactionHooks(ContextEvents events) : IDbTransactionInt
         return Task.CompletedTask;
     }
 
+    // For a transaction of UseTransaction, nothing else shows the rollback.
     public void TransactionRolledBack(DbTransaction transaction, TransactionEndEventData eventData) =>
-        events.OnRolledBack(eventData.TransactionId);
+        Transactions.OnEnded(eventData.TransactionId, TransactionStatus.Aborted);
 
     public Task TransactionRolledBackAsync(
         DbTransaction transaction, TransactionEndEventData eventData, CancellationToken cancellationToken)
@@ -78,14 +123,11 @@ internal sealed class TransactionHooks(ContextEvents events) : IDbTransactionInt
         return Task.CompletedTask;
     }
 
-    private async Task<InterceptionResult> SaveAsync(
-        InterceptionResult result, bool isAsync, CancellationToken cancellation)
-    {
-        if (Listener is { } listener)
-        {
-            await listener.SaveDueEventsAsync(isAsync, cancellation).NoContext();
-        }
+    private AppTransaction? OfApplication() => events.IsWriting ? null : Transactions.Current();
 
-        return result;
-    }
+    private Task BeforeCommitAsync(bool isAsync, CancellationToken cancellation) =>
+        OfApplication() is { } current ? events.OnCommittingAsync(current, isAsync, cancellation) : Task.CompletedTask;
+
+    private Task BeforeSavepointAsync(bool isAsync, CancellationToken cancellation) =>
+        OfApplication() is { } current ? events.SaveDueEventsAsync(current, isAsync, cancellation) : Task.CompletedTask;
 }

@@ -33,7 +33,7 @@ internal sealed class WriteHooks(ContextEvents events) : IDbCommandInterceptor
     {
         if (events is { HasHooks: true, IsWriting: false })
         {
-            events.OnStatement();
+            events.Transactions.OnStatement();
         }
     }
 }

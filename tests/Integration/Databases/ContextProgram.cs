@@ -8,22 +8,30 @@ namespace KRaftSharp.Tests.Integration.Databases;
 
 /// <summary>Does random things with one context, as applications do. Each piece of work inserts an item or sells a
 /// product under a new name, and has one event with that name.</summary>
-/// <remarks>Half of the programs take back the event of each piece of work that they give up. The others tie each event
-/// to its entity. None clears the tracker between the save of an item and that of its event, because that drops the
-/// event. Each saves before a commit that would leave an event behind.</remarks>
+/// <remarks>A third of the programs take back the event of each piece of work that they abandon. A third tie each event
+/// to its entity. The others say nothing until the outbox refuses them. A refused program removes its false events, or
+/// keeps its true ones, and must then succeed. None clears the tracker while a saved item may wait for its event,
+/// because that drops the event.</remarks>
 internal sealed class ContextProgram(int seed, IServiceProvider scope)
 {
+    public const string Refused = "refused";
+
     private readonly Random _random = new(seed);
     private readonly ShopDb _db = scope.GetRequiredService<ShopDb>();
     private readonly IOutbox<string, string> _outbox = scope.GetRequiredService<IOutbox<string, string>>();
     private readonly StatementHooks _hooks = scope.GetRequiredService<StatementHooks>();
     private readonly List<Work> _pending = [];
+    private readonly List<Work> _all = [];
+    private readonly List<Guid> _supersededIds = [];
     private readonly DomainEvents _raised = scope.GetRequiredService<DomainEvents>();
-    private readonly bool _takesEventsBack = seed % 2 == 0;
+    private readonly bool _ties = seed % 3 == 1;
+    private bool _takesEventsBack = seed % 3 == 0;
     private IDbContextTransaction? _transaction;
     private bool _hasSavepoint;
-    private Work? _late;
-    private bool _hasLateFailed;
+    private bool _hasLateEvent;
+
+    // True after a failure, a rollback or a change of mind, until the next save or Clear.
+    private bool _maySaveBeRefused;
     private int _names;
 
     public List<string> Steps { get; } = [];
@@ -32,7 +40,7 @@ internal sealed class ContextProgram(int seed, IServiceProvider scope)
 
     public async Task RunAsync()
     {
-        _raised.Ties = !_takesEventsBack;
+        _raised.Ties = _ties;
         for (int steps = _random.Next(4, 16); steps > 0; steps--)
         {
             await StepAsync();
@@ -44,12 +52,12 @@ internal sealed class ContextProgram(int seed, IServiceProvider scope)
 
     private Task StepAsync() => (_random.Next(16), _transaction) switch
     {
-        ( < 4, _) => Run(AddItem),
+        ( < 4, _) => AddItemAsync(),
         (4, _) => SellAsync(),
         (5 or 6, _) => SaveAsync(),
         (7 or 8, _) when _pending.Count > 0 => FailAsync(),
-        (9, _) when _late is null => Run(Clear),
-        (10, _) when _pending.Count > 0 => Run(() => GiveUp(Pick(_pending))),
+        (9, _) when !_hasLateEvent => Run(Clear),
+        (10, _) when _pending.Count > 0 => GiveUpAsync(Pick(_pending)),
         ( > 12, null) => BeginAsync(),
         (11, not null) => AddLateEventAsync(),
         (12 or 13, not null) => SavepointAsync(),
@@ -75,15 +83,14 @@ internal sealed class ContextProgram(int seed, IServiceProvider scope)
 
     private string NewName() => $"{seed}-{++_names}";
 
-    private void AddItem()
+    private Task AddItemAsync()
     {
         ShopDb.Item item = new(NewName()) { Id = LastId };
         Work work = new(item.Name, item, Pick(["by hand", "event first", "before the save", "after the save"]));
         Raise(work, "before the save", it => it.EventsBeforeSave);
         Raise(work, "after the save", it => it.EventsAfterSave);
         Steps.Add($"add {work.Name}, {work.Style}");
-        _pending.Add(work);
-        Apply(work);
+        return StartAsync(work);
     }
 
     private async Task SellAsync()
@@ -93,8 +100,14 @@ internal sealed class ContextProgram(int seed, IServiceProvider scope)
         await RunUnseenAsync($"""INSERT INTO "Products" ("Id", "Version") VALUES ({id}, 0)""");
         Work work = new(name, await _db.Products.SingleAsync(product => product.Id == id), "by hand");
         Steps.Add($"sell {name}");
+        await StartAsync(work);
+    }
+
+    private Task StartAsync(Work work)
+    {
+        _all.Add(work);
         _pending.Add(work);
-        Apply(work);
+        return ApplyAsync(work);
     }
 
     /// <summary>Stands for another request, so the statement must not count as work of this context.</summary>
@@ -108,9 +121,9 @@ internal sealed class ContextProgram(int seed, IServiceProvider scope)
         await _db.Database.CloseConnectionAsync();
     }
 
-    private void Apply(Work work, bool withEvent = true, string detail = "")
+    private async Task ApplyAsync(Work work, bool withEvent = true, string detail = "")
     {
-        AddEventIf("event first");
+        await AddEventIfAsync("event first");
         if (work.Entity is ShopDb.Product product)
         {
             product.Buyer = work.Name;
@@ -120,32 +133,56 @@ internal sealed class ContextProgram(int seed, IServiceProvider scope)
             _db.Add(work.Entity);
         }
 
-        AddEventIf("by hand");
+        await AddEventIfAsync("by hand");
 
-        void AddEventIf(string style)
-        {
-            if (withEvent && work.Style == style)
-            {
-                work.EventId = AddEvent(work, detail);
-            }
-        }
+        Task AddEventIfAsync(string style) =>
+            withEvent && work.Style == style ? AddEventAsync(work, detail) : Task.CompletedTask;
     }
 
-    private Guid AddEvent(Work work, string detail = "")
+    private async Task AddEventAsync(Work work, string detail = "")
     {
-        // Rule 3 replaces a changed event only if all changes of the failed save are undone.
-        _ = detail != "" && _takesEventsBack && _outbox.Remove(work.EventId!.Value);
-        return _takesEventsBack
-            ? _outbox.Add(work.Name, work.Name + detail)
-            : _outbox.Add(work.Name, work.Name + detail, tiedTo: _db.Entry(work.Entity));
+        _supersededIds.AddRange(work.EventId is { } old ? [old] : []);
+        work.EventId = null;
+
+        // No retry replaces a kept event.
+        await (work.IsKept || detail != "" ? TakeBackIfHabitAsync() : Task.CompletedTask);
+        work.IsKept = false;
+        work.EventId = _ties
+            ? _outbox.Add(work.Name, work.Name + detail, tiedTo: _db.Entry(work.Entity))
+            : _outbox.Add(work.Name, work.Name + detail);
     }
 
     private async Task SaveAsync()
     {
         Steps.Add("save");
-        _ = _random.Next(2) == 0 ? await _db.SaveChangesAsync() : _db.SaveChanges();
+        bool isAsync = _random.Next(2) == 0;
+        await WithRemedyAsync(async () => _ = isAsync ? await _db.SaveChangesAsync() : _db.SaveChanges());
         _pending.Clear();
-        _late = null;
+        _maySaveBeRefused = false;
+    }
+
+    private async Task WithRemedyAsync(Func<Task> call)
+    {
+        try
+        {
+            await call();
+        }
+        catch (InvalidOperationException refusal) when (refusal.Message.Contains("has saved nothing"))
+        {
+            Steps.Add(Refused);
+            Assert.True(_maySaveBeRefused, refusal.Message);
+
+            // After Remove or Keep, the outbox trusts the program, which must not abandon work silently any more.
+            _takesEventsBack = true;
+            if (!await TakeBackAsync())
+            {
+                Steps.Add("keep");
+                _outbox.Keep();
+                _all.ForEach(work => work.IsKept = true);
+            }
+
+            await call();
+        }
     }
 
     private async Task FailAsync()
@@ -154,19 +191,22 @@ internal sealed class ContextProgram(int seed, IServiceProvider scope)
         string cause = Pick(["validation", "timeout", "cancellation", sale is null ? "timeout" : "conflict"]);
         Steps.Add($"fail by {cause}");
         _raised.RefusesNextSave = cause == "validation";
-        _hooks.Before = _ => _ = cause == "timeout" ? throw new TimeoutException() : "";
+        _hooks.Before = sql => _ = cause == "timeout" && !sql.StartsWith("SELECT", StringComparison.Ordinal)
+            ? throw new TimeoutException()
+            : "";
         if (cause == "conflict")
         {
             int id = ((ShopDb.Product)sale!.Entity).Id;
             await RunUnseenAsync($"""UPDATE "Products" SET "Version" = "Version" + 1 WHERE "Id" = {id}""");
         }
 
-        Exception? error = await Record.ExceptionAsync(() => _db.SaveChangesAsync(new(cause == "cancellation")));
+        Exception? error = await Record.ExceptionAsync(
+            () => WithRemedyAsync(() => _db.SaveChangesAsync(new(cause == "cancellation"))));
         _hooks.Before = _ => { };
         Assert.True(
             error?.GetBaseException() is DbUpdateException or TimeoutException or OperationCanceledException,
             $"{error}");
-        _hasLateFailed = _late is not null;
+        _maySaveBeRefused = true;
         await (cause == "conflict" ? ResolveConflictAsync(sale!) : ReactAsync());
     }
 
@@ -175,24 +215,19 @@ internal sealed class ContextProgram(int seed, IServiceProvider scope)
         string reaction = Pick(["sell again with a new event", "sell again", "give the sale up"]);
         Steps.Add($"reload, and {reaction}");
         await _db.Entry(sale.Entity).ReloadAsync();
-        if (reaction == "give the sale up")
-        {
-            GiveUp(sale);
-        }
-        else
-        {
-            // The reload has dropped a tied event.
-            Apply(sale, withEvent: reaction != "sell again" || !_takesEventsBack, detail: $"#{Steps.Count}");
-        }
+        await (reaction == "give the sale up"
+            ? GiveUpAsync(sale)
+            : ApplyAsync(sale, withEvent: reaction != "sell again", detail: $"#{Steps.Count}"));
     }
 
     private async Task ReactAsync()
     {
         string reaction = Pick(["go on", "repeat the work", "clear and repeat the work", "give all up"]);
         Steps.Add(reaction);
-        if (reaction == "clear and repeat the work" && _late is null)
+        if (reaction == "clear and repeat the work" && !_hasLateEvent)
         {
             _db.ChangeTracker.Clear();
+            _maySaveBeRefused = false;
             _pending.RemoveAll(work => work.Entity is ShopDb.Product);
 
             // An item hands out its domain event once, so the repetition must raise it again.
@@ -201,7 +236,7 @@ internal sealed class ContextProgram(int seed, IServiceProvider scope)
 
         foreach (Work work in reaction == "go on" ? [] : _pending.ToList())
         {
-            (reaction == "give all up" ? GiveUp : (Action<Work>)(one => Apply(one)))(work);
+            await (reaction == "give all up" ? GiveUpAsync(work, overwrites: _random.Next(2) == 0) : ApplyAsync(work));
         }
 
         // Like each retry, a repetition ends with its save, which can fail again.
@@ -211,24 +246,57 @@ internal sealed class ContextProgram(int seed, IServiceProvider scope)
         }
     }
 
-    private void GiveUp(Work work)
+    private Task GiveUpAsync(Work work, bool overwrites = false)
     {
-        Steps.Add($"detach {work.Name}");
-        _db.Entry(work.Entity).State = EntityState.Detached;
-        _pending.Remove(work);
-        if (_takesEventsBack)
+        if (overwrites && work.Entity is ShopDb.Product product)
         {
-            TakeBack(work.EventId ?? _raised.Ids.GetValueOrDefault(work.Name));
+            Steps.Add($"overwrite {work.Name}");
+            product.Buyer = null;
         }
+        else
+        {
+            Steps.Add($"detach {work.Name}");
+            _db.Entry(work.Entity).State = EntityState.Detached;
+        }
+
+        _pending.Remove(work);
+        _maySaveBeRefused = true;
+        return TakeBackIfHabitAsync();
     }
 
-    private void TakeBack(Guid id) => _outbox.Remove(id);
+    private Task TakeBackIfHabitAsync() => _takesEventsBack ? TakeBackAsync() : Task.CompletedTask;
+
+    /// <summary>Removes each event whose work is neither pending nor in the database.</summary>
+    /// <returns>True if there was such an event.</returns>
+    private async Task<bool> TakeBackAsync()
+    {
+        List<string> stored = await StoredWorkAsync();
+        Guid[] ids =
+        [
+            .. _supersededIds,
+            .. from work in _all.Except(_pending)
+               where !stored.Contains(work.Name)
+               select work.EventId ?? _raised.Ids.GetValueOrDefault(work.Name),
+        ];
+        return Array.FindAll(ids, _outbox.Remove) is not [];
+    }
+
+    private async Task<List<string>> StoredWorkAsync()
+    {
+        int first = LastId - _names;
+        return
+        [
+            .. await _db.Items.Where(item => item.Id > first).Select(item => item.Name).ToListAsync(),
+            .. await _db.Products.Where(product => product.Id > first).Select(it => it.Buyer!).ToListAsync(),
+        ];
+    }
 
     private void Clear()
     {
         Steps.Add("clear");
         _db.ChangeTracker.Clear();
         _pending.Clear();
+        _maySaveBeRefused = false;
     }
 
     private async Task AddLateEventAsync()
@@ -237,13 +305,10 @@ internal sealed class ContextProgram(int seed, IServiceProvider scope)
         Steps.Add($"add {name}, and its event after the save");
         Work work = new(name, _db.Add(new ShopDb.Item(name) { Id = LastId }).Entity, "by hand");
         await SaveAsync();
-        work.EventId = AddEvent(work);
-        (_late, _hasLateFailed) = (work, false);
+        _all.Add(work);
+        await AddEventAsync(work);
+        _hasLateEvent = true;
     }
-
-    // A commit or a savepoint saves the event of a saved item only if nothing else is unsaved or has failed.
-    private Task SaveLateEventAsync() =>
-        _late is not null && (_pending.Count > 0 || _hasLateFailed) ? SaveAsync() : Task.CompletedTask;
 
     private async Task BeginAsync()
     {
@@ -253,45 +318,75 @@ internal sealed class ContextProgram(int seed, IServiceProvider scope)
 
     private async Task SavepointAsync()
     {
-        bool rollsBack = _hasSavepoint && _random.Next(3) > 0;
-        await (rollsBack ? Task.CompletedTask : SaveLateEventAsync());
-        Steps.Add(rollsBack ? "roll back to the savepoint" : "savepoint");
-        await (rollsBack ? _transaction!.RollbackToSavepointAsync("s") : _transaction!.CreateSavepointAsync("s"));
+        if (_hasSavepoint && _random.Next(3) > 0)
+        {
+            Steps.Add("roll back to the savepoint");
+            await _transaction!.RollbackToSavepointAsync("s");
+            await GiveUpUndoneAsync();
+            return;
+        }
+
+        Steps.Add("savepoint");
+        await WithRemedyAsync(() => _transaction!.CreateSavepointAsync("s"));
         _hasSavepoint = true;
-        GiveUpUndone(rollsBack);
     }
 
     private async Task EndAsync(string how)
     {
-        await (how == "commit" ? SaveLateEventAsync() : Task.CompletedTask);
         Steps.Add(how);
         await using (IDbContextTransaction transaction = _transaction!)
         {
             await (how switch
             {
-                "commit" => transaction.CommitAsync(),
+                "commit" => CommitAsync(transaction),
                 "roll back" => transaction.RollbackAsync(),
                 _ => Task.CompletedTask,
             });
         }
 
         _transaction = null;
-        GiveUpUndone(how != "commit");
+        _hasLateEvent = false;
+        await (how == "commit" ? Task.CompletedTask : GiveUpUndoneAsync());
     }
 
-    // A rollback can have removed the products, and has removed the item of a late event.
-    private void GiveUpUndone(bool isRolledBack)
+    private async Task CommitAsync(IDbContextTransaction transaction)
     {
-        if (isRolledBack)
+        try
         {
-            _pending.Where(work => work.Entity is ShopDb.Product).Append(_late).OfType<Work>().ToList().ForEach(GiveUp);
+            await WithRemedyAsync(() => transaction.CommitAsync());
+        }
+        catch (InvalidOperationException refusal) when (refusal.Message.Contains("refuses the commit"))
+        {
+            Steps.Add(Refused);
+            Assert.True(_maySaveBeRefused || _hasLateEvent || _pending is not [], refusal.Message);
+            await SaveAsync();
+            await transaction.CommitAsync();
+        }
+    }
+
+    // A rollback can have removed the rows of the products, so their changes could not be saved.
+    private async Task GiveUpUndoneAsync()
+    {
+        _maySaveBeRefused = true;
+        _pending.RemoveAll(work => work.Entity is ShopDb.Product);
+        foreach (Work sale in _all.Where(work => work.Entity is ShopDb.Product))
+        {
+            _db.Entry(sale.Entity).State = EntityState.Detached;
         }
 
-        _late = null;
+        await TakeBackIfHabitAsync();
     }
 
-    private sealed record Work(string Name, object Entity, string Style)
+    private sealed class Work(string name, object entity, string style)
     {
+        public string Name => name;
+
+        public object Entity => entity;
+
+        public string Style => style;
+
         public Guid? EventId { get; set; }
+
+        public bool IsKept { get; set; }
     }
 }

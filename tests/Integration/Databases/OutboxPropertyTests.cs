@@ -5,8 +5,8 @@ using Microsoft.Extensions.Hosting;
 
 namespace KRaftSharp.Tests.Integration.Databases;
 
-/// <summary>If an application ties its events to their entities, or takes them back, the events that are sent are
-/// exactly those of its committed work.</summary>
+/// <summary>Each program is right, or is refused before anything wrong is stored. If it then says what it means, the
+/// events that are sent are exactly those of its committed work.</summary>
 public abstract class OutboxPropertyTests(DatabaseFixture? server, int programs) : Shop(server)
 {
     [Fact]
@@ -19,7 +19,9 @@ public abstract class OutboxPropertyTests(DatabaseFixture? server, int programs)
         {
             await using AsyncServiceScope scope = host.Services.CreateAsyncScope();
             bySeed[$"{seed}"] = new(seed, scope.ServiceProvider);
-            await bySeed[$"{seed}"].RunAsync();
+            Exception? error = await Record.ExceptionAsync(bySeed[$"{seed}"].RunAsync);
+            Assert.True(
+                error is null, $"KRAFTSHARP_SEED={seed}: {string.Join("; ", bySeed[$"{seed}"].Steps)}\n{error}");
         }
 
         int rows = await QueryAsync(db => db.Set<KafkaOutboxRow>().CountAsync());
@@ -37,12 +39,13 @@ public abstract class OutboxPropertyTests(DatabaseFixture? server, int programs)
                    + $"{string.Join(' ', committed[one.Key])}, but sent {string.Join(' ', sent[one.Key])}",
         ];
         Assert.True(wrong is [], $"{wrong.Length} programs are wrong:\n{string.Join('\n', wrong.Take(8))}");
+        Assert.Contains(bySeed.Values, program => program.Steps.Contains(ContextProgram.Refused));
     }
 
     private static ILookup<string, string> BySeed(IEnumerable<string> names) =>
         names.Order(StringComparer.Ordinal).ToLookup(name => name.Split('-')[0]);
 
-    public sealed class OnSqlite() : OutboxPropertyTests(null, programs: 100);
+    public sealed class OnSqlite() : OutboxPropertyTests(null, programs: 300);
 
     [Trait("Category", "Slow")]
     public sealed class OnPostgres(DatabaseFixture.Postgres server)

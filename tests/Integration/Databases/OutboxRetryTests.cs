@@ -15,8 +15,8 @@ namespace KRaftSharp.Tests.Integration.Databases;
 public sealed class OutboxRetryTests() : Shop(null)
 {
     [Theory]
-    [InlineData("sells again with a new event", true, "second")]
-    [InlineData("sells again with a new event", false, "second")]
+    [InlineData("sells again with an equal event", true, "first")]
+    [InlineData("sells again with an equal event", false, "first")]
     [InlineData("sells again", true, "first")]
     [InlineData("overwrites", true, "first")]
     [InlineData("gives up", true, "")]
@@ -45,7 +45,7 @@ public sealed class OutboxRetryTests() : Shop(null)
         {
             await db.Entry(product).ReloadAsync();
             product.Buyer = reaction == "gives up" ? null : "alice";
-            _ = reaction == "sells again with a new event" ? outbox.AddTo(db, "a", "second") : default;
+            _ = reaction == "sells again with an equal event" ? outbox.AddTo(db, "a", "first") : default;
         }
 
         await db.SaveChangesAsync();
@@ -54,44 +54,20 @@ public sealed class OutboxRetryTests() : Shop(null)
         Assert.Equal(!isRegistered, Warnings.Any(text => text.Contains("does not use the options")));
     }
 
-    [Theory]
-    [InlineData(false, "paid paid")]
-    [InlineData(true, "paid")]
-    public async Task Event_AddedTooLateToBeCompared_IsComparedByTheNextSave(bool repeatsAFailedOne, string stored)
+    [Fact]
+    public async Task Event_AddedWhileTheRetryDetectsChanges_ReplacesItsEqualWithTheNewId()
     {
         var (db, outbox) = Open(Build());
         db.Add(new ShopDb.Item("order"));
-        if (repeatsAFailedOne)
-        {
-            outbox.Add("a", "paid");
-            await Assert.ThrowsAnyAsync<OperationCanceledException>(
-                () => db.SaveChangesAsync(new CancellationToken(canceled: true)));
-        }
+        outbox.Add("a", "paid");
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(
+            () => db.SaveChangesAsync(new CancellationToken(canceled: true)));
+        Guid? id = null;
+        db.ChangeTracker.DetectedAllChanges += (_, _) => id ??= outbox.Add("a", "paid");
 
-        // The save compares its events, and then detects changes. Counting the changes of a retry detects them too.
-        int detections = repeatsAFailedOne ? 2 : 1;
-        db.ChangeTracker.DetectedAllChanges += (_, _) =>
-        {
-            detections--;
-            if (detections == 0)
-            {
-                outbox.Add("a", "paid");
-            }
-        };
-        await using (await db.Database.BeginTransactionAsync())
-        {
-            await db.SaveChangesAsync(acceptAllChangesOnSuccess: false);
-        }
-
-        if (!repeatsAFailedOne)
-        {
-            outbox.Add("a", "paid");
-        }
-
-        ContextEvents.Of(db).OnSaveFailed(); // As when an interceptor refuses a save.
         await db.SaveChangesAsync();
 
-        Assert.Equal(stored, await StoredAsync());
+        Assert.Equal(id, Assert.Single(await RowsAsync()).EventId);
     }
 
     [Theory]
@@ -138,17 +114,26 @@ public sealed class OutboxRetryTests() : Shop(null)
     }
 
     [Fact]
-    public async Task Item_IsDetachedWithoutItsEvent_TheWarningNamesBothRemedies()
+    public async Task UnregisteredContext_ChangesAValueAfterAFailure_IsRefusedUntilItKeepsItsEvent()
     {
-        var (db, outbox) = Open(Build());
-        ShopDb.Item item = db.Add(new ShopDb.Item("tea")).Entity;
-        outbox.Add("a", "tea");
-        db.Remove(item);
+        var (_, outbox) = Open(Build());
+        DbContextOptionsBuilder<ShopDb> options = new();
+        UseDatabase(options, tenant: "");
+        await using ShopDb db = new(options.Options);
+        await db.InsertProductAsync(1);
+        ShopDb.Product product = await db.Products.SingleAsync();
+        product.Buyer = "alice";
+        var bad = db.Add(new ShopDb.Item(null!));
+        outbox.Add("a", "sold", tiedTo: db.Entry(product));
+        await Assert.ThrowsAsync<DbUpdateException>(() => db.SaveChangesAsync());
+        bad.State = EntityState.Detached;
+        product.Buyer = "bob";
 
+        Assert.Contains("Product.Buyer", Assert.Throws<InvalidOperationException>(() => db.SaveChanges()).Message);
+        outbox.KeepIn(db);
         db.SaveChanges();
 
-        Assert.Matches("tiedTo.*IOutbox.Remove", Assert.Single(Warnings));
-        Assert.Equal("tea", await StoredAsync());
+        Assert.Equal("sold", await StoredAsync());
     }
 
     [Fact]
@@ -246,10 +231,8 @@ public sealed class OutboxRetryTests() : Shop(null)
         Assert.Equal("refused", await StoredAsync());
     }
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task Event_FromBeforeAnotherTransaction_WaitsForItsOwnSave(bool commits)
+    [Fact]
+    public async Task Event_FromBeforeAnotherTransaction_WaitsForItsOwnSave()
     {
         var (db, outbox) = Open(Build());
         db.Add(new ShopDb.Item("tea"));
@@ -257,7 +240,7 @@ public sealed class OutboxRetryTests() : Shop(null)
         await using (IDbContextTransaction transaction = await db.Database.BeginTransactionAsync())
         {
             await db.InsertProductAsync(1);
-            await (commits ? transaction.CommitAsync() : Task.CompletedTask);
+            await transaction.CommitAsync();
         }
 
         Assert.Equal("", await StoredAsync());

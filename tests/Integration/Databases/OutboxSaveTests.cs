@@ -276,7 +276,7 @@ public abstract class OutboxSaveTests(DatabaseFixture? server) : Shop(server)
         [Theory]
         [InlineData(false)]
         [InlineData(true)]
-        public async Task AmbientTransaction_CompletesWithAnUnsavedEvent_CommitsAndWarns(bool endsAfterItsContext)
+        public async Task AmbientTransaction_CompletesWithAnUnsavedEvent_IsRolledBack(bool endsAfterItsContext)
         {
             using IServiceScope scope = Build().Services.CreateScope();
             ShopDb db = scope.ServiceProvider.GetRequiredService<ShopDb>();
@@ -287,11 +287,25 @@ public abstract class OutboxSaveTests(DatabaseFixture? server) : Shop(server)
             (endsAfterItsContext ? scope : null)?.Dispose();
             transaction.Complete();
 
-            transaction.Dispose();
-            scope.Dispose();
+            var aborted = Assert.Throws<TransactionAbortedException>(transaction.Dispose);
 
-            Assert.Contains("never saved", Assert.Single(Warnings));
-            Assert.Equal(("tea", ""), (await ItemsAsync(), await StoredAsync()));
+            Assert.Contains("call SaveChanges before", aborted.InnerException!.Message);
+            Assert.Equal(("", ""), (await ItemsAsync(), await StoredAsync()));
+        }
+
+        [Fact]
+        public async Task AmbientTransaction_CannotDetectChangesAtItsCommit_IsRolledBack()
+        {
+            var (db, outbox) = Open(Build());
+            using TransactionScope transaction = new(TransactionScopeAsyncFlowOption.Enabled);
+            await db.InsertProductAsync(1);
+            outbox.Add("a", "unsaved");
+            db.ChangeTracker.DetectingAllChanges += (_, _) => throw new FormatException();
+            transaction.Complete();
+
+            var aborted = Assert.Throws<TransactionAbortedException>(transaction.Dispose);
+
+            Assert.IsType<FormatException>(aborted.InnerException);
         }
 
         [Fact]

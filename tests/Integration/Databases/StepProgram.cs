@@ -13,8 +13,8 @@ namespace KRaftSharp.Tests.Integration.Databases;
 
 /// <summary>Runs an application's program, written as steps such as "item a; event x1; fail; detach a; save", on the
 /// context of one scope. It is that context's interceptor too.</summary>
-/// <remarks>In the name of an event, the letter is its class and the digit its key. Further characters only change its
-/// content. An entity is an item, or the stored product p. "retry: " begins the code of an execution strategy.
+/// <remarks>In the name of an event, the digit is its key, and the other characters are its content. An entity is an
+/// item, or the stored product p. "retry: " begins the code of an execution strategy, and "afterwards: " ends it.
 /// </remarks>
 internal sealed class StepProgram(IServiceProvider scope) : SaveChangesInterceptor
 {
@@ -51,11 +51,15 @@ internal sealed class StepProgram(IServiceProvider scope) : SaveChangesIntercept
         return string.Join(' ', values.Select(value => JsonSerializer.Deserialize<Note>(value)!.Name));
     }
 
+    /// <summary>Returns true for an exception with which the outbox asks what a program means.</summary>
+    public static bool IsRefusal(Exception? error) =>
+        error?.GetBaseException() is InvalidOperationException refusal && refusal.Message.Contains(" keep it: ");
+
     public async Task RunAsync(string steps)
     {
-        string[] parts = steps.Split("retry: ");
+        string[] parts = steps.Split(["retry: ", "afterwards: "], StringSplitOptions.None);
         await RunStepsAsync(parts[0]);
-        if (parts is [_, var repeated])
+        if (parts is [_, var repeated, ..])
         {
             _attempt = 0;
             await Db.Database.CreateExecutionStrategy().ExecuteAsync(async () =>
@@ -71,6 +75,8 @@ internal sealed class StepProgram(IServiceProvider scope) : SaveChangesIntercept
                 }
             });
         }
+
+        await RunStepsAsync(parts.ElementAtOrDefault(2) ?? "");
     }
 
     public override ValueTask<InterceptionResult<int>> SavingChangesAsync(
@@ -115,7 +121,10 @@ internal sealed class StepProgram(IServiceProvider scope) : SaveChangesIntercept
         ["item", var name] => Do(() => Db.Add(_items[name] = _items.GetValueOrDefault(name) ?? NewItem(name))),
         ["bad", var name] => Do(() => Db.Add(_items[name] = NewItem(null!))),
         ["mend", var name] => Do(() => EntryOf(name).Property("Name").CurrentValue = name),
-        ["sell"] => Do(() => Product.Buyer = $"{Guid.NewGuid():N}"[..20]),
+        ["sell"] => Do(() => Product.Buyer = "a"),
+        ["sell", var buyer] => Do(() => Product.Buyer = buyer),
+        ["load"] => Do(() => _ = Product),
+        ["copy"] => Do(() => Db.Update(new ShopDb.Product { Id = 1, Buyer = "a" })),
         ["move"] => Do(() => Db.Entry(Product.Origin).Property(it => it.Country).CurrentValue += "a"),
         ["delete", var name] => Do(() => Db.Remove(EntryOf(name).Entity)),
         ["detach", "inserts"] => Do(() => Db.ChangeTracker.Entries().Where(it => it.State == EntityState.Added)
@@ -124,13 +133,14 @@ internal sealed class StepProgram(IServiceProvider scope) : SaveChangesIntercept
             [Db.Entry((object)Product.Origin), EntryOf("p")], it => it.State = EntityState.Detached)),
         ["detach", var name] => Do(() => EntryOf(name).State = EntityState.Detached),
         ["reload"] => Db.Entry(Product).ReloadAsync(),
-        ["keep", var name] => Do(() => EntryOf(name).State = EntityState.Unchanged),
+        ["reset", var name] => Do(() => EntryOf(name).State = EntityState.Unchanged),
         ["overwrite"] => Do(() => EntryOf("p").OriginalValues.SetValues(EntryOf("p").GetDatabaseValues()!)),
         ["clear"] => Do(Db.ChangeTracker.Clear),
         ["event", .. var rest] => Do(() => AddEvent(rest)),
         ["raise", .. var rest] => Do(() => _beforeSave.Enqueue(string.Join(' ', rest))),
         ["afterwards", .. var rest] => Do(() => _afterSave.Enqueue(string.Join(' ', rest))),
         ["remove", var name] => Do(() => Outbox.Remove(_ids[name])),
+        ["keep"] => Do(Outbox.Keep),
         ["interceptor", var habit] => Do(() => _habits.Add(habit)),
         _ => null,
     };
@@ -140,7 +150,8 @@ internal sealed class StepProgram(IServiceProvider scope) : SaveChangesIntercept
         ["save"] => Db.SaveChangesAsync(),
         ["save", "without", "accepting"] => Db.SaveChangesAsync(acceptAllChangesOnSuccess: false),
         ["accept"] => Do(Db.ChangeTracker.AcceptAllChanges),
-        ["fail"] => Assert.ThrowsAnyAsync<Exception>(() => Db.SaveChangesAsync()),
+        ["fail"] => FailAsync(isRefused: false),
+        ["refused"] => FailAsync(isRefused: true),
         ["cancel"] => Assert.ThrowsAnyAsync<OperationCanceledException>(
             () => Db.SaveChangesAsync(new CancellationToken(canceled: true))),
         ["slow"] => Do(() => _ = _attempt == 1 ? scope.GetRequiredService<StatementHooks>().FailNextAsync("") : null),
@@ -167,6 +178,9 @@ internal sealed class StepProgram(IServiceProvider scope) : SaveChangesIntercept
         _ => null,
     };
 
+    private async Task FailAsync(bool isRefused) =>
+        Assert.Equal(isRefused, IsRefusal(await Assert.ThrowsAnyAsync<Exception>(() => Db.SaveChangesAsync())));
+
     private EntityEntry EntryOf(string name) => Db.Entry(name == "p" ? Product : (object)_items[name]);
 
     private void Dispatch(Queue<string> raised)
@@ -180,7 +194,7 @@ internal sealed class StepProgram(IServiceProvider scope) : SaveChangesIntercept
     private void AddEvent(string[] words)
     {
         string name = words[0];
-        Note note = name[0] switch { 'x' => new X(name), 'y' => new Y(name), _ => new Note(name) };
+        Note note = new(name);
         _ids[name] = words is [_, "for", var entity]
             ? Outbox.Add(name[1..2], note, tiedTo: EntryOf(entity))
             : Outbox.Add(name[1..2], note, null);
@@ -196,9 +210,5 @@ internal sealed class StepProgram(IServiceProvider scope) : SaveChangesIntercept
         await Db.Database.CloseConnectionAsync();
     }
 
-    internal record Note(string Name);
-
-    private sealed record X(string Name) : Note(Name);
-
-    private sealed record Y(string Name) : Note(Name);
+    internal sealed record Note(string Name);
 }

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Infrastructure;
+using Microsoft.EntityFrameworkCore.Update;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 
@@ -15,6 +16,7 @@ internal sealed class ContextEvents : IResettableService, IDisposable
     private readonly DbContext _db;
     private readonly TrackedEvents _events;
     private List<UnsavedEvent> _writing = [];
+    private AppTransaction? _transactionOfSave;
     private ContextOutbox? _outbox;
     private IKafkaTenants? _tenants;
     private InvalidOperationException? _refusal;
@@ -89,7 +91,7 @@ internal sealed class ContextEvents : IResettableService, IDisposable
     public async Task OnSavingAsync(CancellationToken cancellation)
     {
         _writing = [];
-        Transactions.Current();
+        _transactionOfSave = Transactions.Current();
         _events.ForgetUntracked();
         foreach (UnsavedEvent one in _events.All)
         {
@@ -112,11 +114,17 @@ internal sealed class ContextEvents : IResettableService, IDisposable
             _events.DropTied();
         }
 
+        SavedRow? leftOut = Transactions.Undone.FindLeftOut(isInTransaction: _transactionOfSave is not null);
+        if (leftOut is not null)
+        {
+            RefuseNewEvents(leftOut);
+        }
+
         // A handler of the change tracker's events can have added an event since OnSavingAsync.
         _events.All.ForEach(one => one.SerializeAsync().GetAwaiter().GetResult());
         if (needsCheck)
         {
-            Check();
+            Check(leftOut);
         }
 
         _writing = [.. _events.All];
@@ -127,7 +135,14 @@ internal sealed class ContextEvents : IResettableService, IDisposable
 
     /// <summary>Notes that all statements of a save have succeeded. Without hooks, its end may not be reported.
     /// </summary>
-    public void OnWritten() => _events.IsAccepting = HasHooks;
+    public void OnWritten(IEnumerable<IUpdateEntry> entries)
+    {
+        _events.IsAccepting = HasHooks;
+        if (_transactionOfSave is { } transaction)
+        {
+            Transactions.Undone.OnWritten(entries, transaction, _events.Tick());
+        }
+    }
 
     /// <param name="error">Null for a cancellation.</param>
     public void OnSaveFailed(Exception? error)
@@ -152,7 +167,7 @@ internal sealed class ContextEvents : IResettableService, IDisposable
         AppTransaction? transaction = Transactions.Current();
         if (count > 0)
         {
-            transaction?.OnWritten(staysTracked);
+            Transactions.OnWritten(transaction, staysTracked);
         }
 
         if (stored is [])
@@ -206,6 +221,7 @@ internal sealed class ContextEvents : IResettableService, IDisposable
 
         _events.End();
         _writing = [];
+        _transactionOfSave = null;
         _tenants = null;
         _refusal = null;
     }
@@ -223,7 +239,18 @@ internal sealed class ContextEvents : IResettableService, IDisposable
     private static bool IsLostUnnoticed(UnsavedEvent one) =>
         one.IsKept || (one.TriedAt is null && one.Transaction is not { IsRolledBack: true });
 
-    private void Check()
+    // SaveCheck judges the events from before the rollback. This check comes first, because a reader who only removed
+    // the old event of a retry would still lose its change.
+    private void RefuseNewEvents(SavedRow leftOut)
+    {
+        if (_events.All.Find(one => one is { IsKept: false, IsInDatabase: false, Rollback: null }) is { } first)
+        {
+            _refusal = Refusals.OfUndoneSave(_db, first, leftOut);
+            throw _refusal;
+        }
+    }
+
+    private void Check(SavedRow? leftOut)
     {
         ChangeSet save = _events.CopyChanges();
         if (_events.ReplaceRepeated(save) is [var first, ..] replaced)
@@ -231,7 +258,7 @@ internal sealed class ContextEvents : IResettableService, IDisposable
             DatabaseLogMessages.Replaced(Logger, ContextName, replaced.Count, first.Row.Topic);
         }
 
-        _refusal = _events.Check(save);
+        _refusal = _events.Check(save, leftOut);
         if (_refusal is not null)
         {
             throw _refusal;

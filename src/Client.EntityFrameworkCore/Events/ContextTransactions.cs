@@ -22,6 +22,8 @@ internal sealed class ContextTransactions(DbContext db, TrackedEvents events, bo
     private StrategyAttempt _latestRetry;
     private Guid? _idOfSave;
 
+    public UndoneSaves Undone { get; } = new(db);
+
     /// <summary>Returns the transaction in which the context works now, or null.</summary>
     public AppTransaction? Current()
     {
@@ -37,7 +39,20 @@ internal sealed class ContextTransactions(DbContext db, TrackedEvents events, bo
     public void OnEnded(Guid id, TransactionStatus status) => Find(id)?.End(status);
 
     /// <summary>Notes a write without a save, such as that of <c>ExecuteUpdate</c>.</summary>
-    public void OnStatement() => Current()?.OnWritten(staysTracked: false);
+    public void OnStatement() => OnWritten(Current(), staysTracked: false);
+
+    /// <param name="transaction">Null for a write that is already committed.</param>
+    public void OnWritten(AppTransaction? transaction, bool staysTracked)
+    {
+        if (transaction is null)
+        {
+            Undone.OnCommittedWrite();
+        }
+        else
+        {
+            transaction.OnWritten(staysTracked);
+        }
+    }
 
     public void OnSavepoint(AppTransaction transaction) =>
         transaction.OnSavepoint(events.Tick(), LeftBehindBy(transaction));
@@ -51,6 +66,7 @@ internal sealed class ContextTransactions(DbContext db, TrackedEvents events, bo
             HasUntrackedWrites = transaction.HasUntrackedWritesAfterSavepoint,
         };
         events.OnRollback(rollback, events.All);
+        Undone.OnRolledBack(transaction, rollback.Since);
         events.Restore(transaction.UnsavedAtSavepoint, SaveUndoneBySavepoint);
     }
 
@@ -87,6 +103,7 @@ internal sealed class ContextTransactions(DbContext db, TrackedEvents events, bo
         }
 
         _open.Clear();
+        Undone.Clear();
         _withUndoneSaves.Clear();
         _latestRetry = default;
     }
@@ -155,8 +172,17 @@ internal sealed class ContextTransactions(DbContext db, TrackedEvents events, bo
         {
             events.OnRollback(ended.AsRollback("a transaction was rolled back"), events.All);
             _withUndoneSaves.AddRange(ended.SavedFromBeforeStrategy is [] ? [] : [ended]);
+            Undone.OnRolledBack(ended, ended.BeganAt);
+            return;
         }
-        else if (!ended.IsCommitted)
+
+        Undone.OnEnded(ended);
+        if (ended.HasWritten)
+        {
+            Undone.OnCommittedWrite();
+        }
+
+        if (!ended.IsCommitted)
         {
             // Its owner has either rolled it back, or has committed it without these events.
             events.OnRollback(

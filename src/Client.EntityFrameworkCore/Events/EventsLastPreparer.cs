@@ -41,7 +41,7 @@ internal sealed class EventsLastPreparer(ICommandBatchPreparer inner, ContextEve
                 }
             }
 
-            events.OnWritten();
+            events.OnWritten(entries);
         }
         finally
         {

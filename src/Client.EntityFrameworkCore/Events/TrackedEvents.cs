@@ -122,14 +122,15 @@ internal sealed class TrackedEvents(DbContext db, Action<UnsavedEvent> onDropped
     public ChangeSet CopyChanges() => new(_tracker!.Entries);
 
     /// <summary>Returns the refusal of a save, or null if all its events may be stored.</summary>
-    public InvalidOperationException? Check(ChangeSet save)
+    /// <param name="leftOut">An undone change that the context regards as stored, or null.</param>
+    public InvalidOperationException? Check(ChangeSet save, SavedRow? leftOut)
     {
         SaveCheck check = new(All, save, _discarded?.LatestMissingFrom(save));
         foreach (UnsavedEvent one in All)
         {
             if (check.FindCause(one, isChosen: one.AddedAt < _chosenAt) is { } cause)
             {
-                return Refusals.OfSave(db, one, cause);
+                return Refusals.OfSave(db, one, cause, leftOut);
             }
         }
 

@@ -16,6 +16,8 @@ internal sealed class ContextProgram(int seed, IServiceProvider scope)
 {
     public const string Refused = "refused";
 
+    private const int MostSteps = 200;
+
     private readonly Random _random = new(seed);
     private readonly ShopDb _db = scope.GetRequiredService<ShopDb>();
     private readonly IOutbox<string, string> _outbox = scope.GetRequiredService<IOutbox<string, string>>();
@@ -32,6 +34,9 @@ internal sealed class ContextProgram(int seed, IServiceProvider scope)
 
     // True after a failure, a rollback or a change of mind, until the next save or Clear.
     private bool _maySaveBeRefused;
+
+    // True after a rollback, until the next Clear.
+    private bool _mayHaveUndoneSaves;
     private int _names;
 
     public List<string> Steps { get; } = [];
@@ -170,18 +175,20 @@ internal sealed class ContextProgram(int seed, IServiceProvider scope)
         catch (InvalidOperationException refusal) when (refusal.Message.Contains("has saved nothing"))
         {
             Steps.Add(Refused);
-            Assert.True(_maySaveBeRefused, refusal.Message);
+            bool isOfUndoneSave = refusal.Message.Contains("a change that is not stored");
+            Assert.True(isOfUndoneSave ? _mayHaveUndoneSaves : _maySaveBeRefused, refusal.Message);
 
             // After Remove or Keep, the outbox trusts the program, which must not abandon work silently any more.
             _takesEventsBack = true;
-            if (!await TakeBackAsync())
+            if (!await TakeBackAsync() || isOfUndoneSave)
             {
                 Steps.Add("keep");
                 _outbox.Keep();
                 _all.ForEach(work => work.IsKept = true);
             }
 
-            await call();
+            // An interceptor can add a further event, for which the undone save is a new question.
+            await (_mayHaveUndoneSaves && Steps.Count < MostSteps ? WithRemedyAsync(call) : call());
         }
     }
 
@@ -297,6 +304,7 @@ internal sealed class ContextProgram(int seed, IServiceProvider scope)
         _db.ChangeTracker.Clear();
         _pending.Clear();
         _maySaveBeRefused = false;
+        _mayHaveUndoneSaves = false;
     }
 
     private async Task AddLateEventAsync()
@@ -368,6 +376,7 @@ internal sealed class ContextProgram(int seed, IServiceProvider scope)
     private async Task GiveUpUndoneAsync()
     {
         _maySaveBeRefused = true;
+        _mayHaveUndoneSaves = true;
         _pending.RemoveAll(work => work.Entity is ShopDb.Product);
         foreach (Work sale in _all.Where(work => work.Entity is ShopDb.Product))
         {

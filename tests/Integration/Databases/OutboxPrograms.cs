@@ -34,8 +34,9 @@ internal static class OutboxPrograms
         The same with a later event: begin; event x1; save without accepting; event x2; commit => refused
 
         Validation clears: item a; event x1; clear; event y1; save => y1
-        Dry run: begin; item a; event x1; save; roll back; item b; event y1; save => y1
-        Business check: begin; item a; event x1; save; savepoint; sell; event y1; save; undo; event z1; commit => x1 z1
+        Dry run: begin; item a; event x1; save; roll back; clear; item b; event y1; save => y1
+        Business check:
+            begin; item a; event x1; save; savepoint; sell; event y1; save; undo; event z1; keep; commit => x1 z1
         Optional step: begin; item a; save; event x1; savepoint; item b; save; undo; commit => x1
         Step is undone: begin; update; savepoint; update; event x1; undo; commit => refused
         Step fails and is undone: begin; update; savepoint; item a; event x1; slow; fail; undo; save; commit => x1
@@ -148,6 +149,28 @@ internal static class OutboxPrograms
         Cancelled request saves anyway: sell; event x1; cancel; save => x1
         Cancelled request changes its mind: sell; event x1; cancel; sell b; save => refused
 
+        Commit fails, and the retry finds its change: retry: begin; sell; event x1; save; time out; commit => refused
+        The same with a row from before: item a; retry: begin; event x1; save; time out; commit => refused
+        The same with a delete from before: delete p; retry: begin; event x1; save; time out; commit => refused
+        The same with an owned value: retry: begin; move; event x1; save; time out; commit => refused
+        Retry inserts its row again: retry: begin; item a; event x1; save; time out; commit => x1
+        The same before its event: retry: begin; item a; save; time out; event x1; commit => x1
+        Retry deletes its row again: retry: begin; delete p; event x1; save; time out; commit => x1
+        Retry updates a copy: retry: begin; detach p; copy; event x1; save; time out; commit => x1
+        Retry marks its row as modified: begin; sell; save; dispose; mark; event x1; save => x1
+        Retry reloads: begin; sell; event x1; save; dispose; reload; sell; event x1; save => x1
+        Retry overwrites a value first: begin; sell; save; dispose; begin; sell b; save; event x1; commit => refused
+        Undone delete is cleared: begin; delete p; save; dispose; clear; event y1; save => y1
+        Undone insert is detached: begin; item a; save; dispose; detach a; event y1; save => y1
+        Cleared before the rollback: begin; sell; save; clear; dispose; sell; event x1; save => x1
+        Saved after a Clear: begin; item a; save; clear; sell; save; dispose; sell; event x1; save => refused
+        Save before the savepoint stays: begin; sell; save; savepoint; update; undo; event x1; commit => x1
+        Retry after a log entry: begin; sell; save; dispose; item a; save; begin; sell; event x1; save => refused
+        Event of a later save: begin; sell; save; dispose; item a; afterwards x1; save => x1
+        Event of a later statement: begin; sell; save; dispose; update; event x1; save => x1
+        Event of a later commit: begin; sell; save; dispose; begin; item a; save; commit; event x1; save => x1
+        Commit before the rollback: item a; save; begin; sell; save; dispose; sell; event x1; save => refused
+
         Clear and announce: bad a; event x1; fail; clear; event y1; save => y1
         Mark the order as failed, tied: bad a; sell; event x1 for a; fail; detach a; sell b; event y1; save => y1
         Job records its failure: bad a; event x2; sell; fail; detach inserts; event y1; save => y1
@@ -159,7 +182,8 @@ internal static class OutboxPrograms
     /// <summary>SQLite has no TransactionScope.</summary>
     public const string InScopes = """
         Scope completes: scope; item a; raise x1; save; complete; leave => x1
-        Scope is left: scope; item a; event x1; save; leave; item b; event y1; save => y1
+        Scope is left: scope; item a; event x1; save; leave; clear; item b; event y1; save => y1
+        Scope is retried: scope; sell; event x1; save; leave; scope; sell; event x1; refused; leave =>
         Save after an inner scope: scope; update; item a; event x1; complete; leave; save => refused
         Scope completes without a save: scope; update; event x1; complete; leave => refused
         Event is older than its scope: event x1; scope; update; complete; leave => refused

@@ -51,11 +51,51 @@ public sealed class OutboxRefusalTests() : Shop(null)
         Assert.Equal("x1", await RunAsync(host, $"{steps}; refused; keep; {end}"));
     }
 
+    /// <param name="steps">A program up to the save that EF Core would make without the undone change.</param>
+    [Theory]
+    [InlineData("begin; sell; event x1; save; roll back; begin; sell; event x1", @"Product \(Modified")]
+    [InlineData("begin; sell; save; event x1; dispose; remove x1; begin; sell; event x1", @"Product \(Modified")]
+    [InlineData("begin; savepoint; sell; event x1; save; undo; sell; event x1", @"Product \(Modified")]
+    [InlineData("begin; item a; save; dispose; begin; event x1", @"Item \(Added")]
+    [InlineData("begin; item a; save; commit; begin; delete a; save; dispose; begin; event x1", @"Item \(Deleted")]
+    public async Task Save_AfterARollbackOfAnAcceptedSave_IsRefusedUntilClearOrKeep(string steps, string row)
+    {
+        IHost host = await PrepareAsync();
+
+        var refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => RunAsync(host, $"{steps}; save"));
+
+        Assert.Matches($@"undone an earlier save of {row}.*drop it: .*Clear\(\).* keep it: .*Keep", refusal.Message);
+        Assert.Equal("", await QueryAsync(StepProgram.TakeStoredAsync));
+        Assert.Equal("x1", await RunAsync(host, $"{steps}; refused; refused; keep; save; commit"));
+        Assert.Equal("y1", await RunAsync(host, $"{steps}; refused; clear; sell; event y1; save; commit"));
+    }
+
+    [Fact]
+    public void Import_DetachesEachChunkOfALongTransaction_KeepsNoOldEntityInMemory()
+    {
+        var (db, _) = Open(Build());
+        using IDbContextTransaction transaction = db.Database.BeginTransaction();
+
+        WeakReference[] firstOfChunks = [.. Enumerable.Range(0, 4).Select(_ => SaveChunk())];
+        GC.Collect();
+
+        Assert.False(firstOfChunks[0].IsAlive);
+
+        WeakReference SaveChunk()
+        {
+            var chunk = Enumerable.Range(0, 400).Select(at => db.Add(new ShopDb.Item($"{at}"))).ToList();
+            db.SaveChanges();
+            chunk.ForEach(entry => entry.State = EntityState.Detached);
+            return new(chunk[0].Entity);
+        }
+    }
+
     [Theory]
     [InlineData("item a; event x1; slow; fail; event y1; save", "a save has failed, and a different event was added")]
     [InlineData("item a; event x1; slow; fail; item b; event x1; save", "a save has failed, and an equal event")]
     [InlineData("retry: event x1#; time out; save", "an attempt of the execution strategy has failed, and a different")]
     [InlineData("event x1; retry: begin; save; time out; commit", "it was added before the strategy")]
+    [InlineData("begin; sell; save; event x1; dispose; sell; save", "Product .* a retry .* must begin with Clear")]
     [InlineData("begin; update; event x1; roll back; begin; commit", "refuses the commit.*was rolled back")]
     public async Task Refusal_AfterARetry_NamesItsCause(string steps, string cause)
     {

@@ -134,6 +134,7 @@ internal sealed class StepProgram(IServiceProvider scope) : SaveChangesIntercept
         ["detach", var name] => Do(() => EntryOf(name).State = EntityState.Detached),
         ["reload"] => Db.Entry(Product).ReloadAsync(),
         ["reset", var name] => Do(() => EntryOf(name).State = EntityState.Unchanged),
+        ["mark"] => Do(() => EntryOf("p").State = EntityState.Modified),
         ["overwrite"] => Do(() => EntryOf("p").OriginalValues.SetValues(EntryOf("p").GetDatabaseValues()!)),
         ["clear"] => Do(Db.ChangeTracker.Clear),
         ["event", .. var rest] => Do(() => AddEvent(rest)),

@@ -70,7 +70,7 @@ internal sealed class PartitionNarrator(SimWorld world)
                 world.Scheduler.NowMs,
                 StoryEventKind.PartitionChange,
                 record.Partition.ToString(),
-                $"record {record.Value} at offset {record.Offset} is ACKNOWLEDGED with acks=all; {where}");
+                $"record {record.Value} at offset {record.Offset} is ACKNOWLEDGED; {where}");
         }
     }
 

@@ -62,7 +62,7 @@ internal sealed class DeadLetterTopics(
 
             refusal = (await creator.CreateAsync(PeerMessages.NewTopic(
                 queue, partitions: -1, replicationFactor: -1, (IsQueue, "true"),
-                ("message.timestamp.type", "CreateTime"))))?.Text;
+                ("message.timestamp.type", "CreateTime"), ("retention.ms", "-1"), ("retention.bytes", "-1"))))?.Text;
             for (int poll = 0; poll < 10 && !image().Topics.TryGet(queue, out _); poll++)
             {
                 await time.DelayAsync(backoffMs / 10);

@@ -39,7 +39,7 @@ internal sealed record ShareGroupOptions(
             limits,
             string.Equals(
                 configs.Text(group, "share.isolation.level"), "read_committed", StringComparison.OrdinalIgnoreCase),
-            configs.Text(group, "share.auto.offset.reset") ?? "latest",
+            configs.Text(group, "share.auto.offset.reset")!,
             deadLetters,
             configs.Bool(group, "errors.deadletterqueue.copy.record.enable"));
     }

@@ -59,6 +59,7 @@ public sealed class GroupConfigTests
         Assert.Equal("15000", configs.GroupValue(image, "g", "consumer.heartbeat.interval.ms"));
         Assert.Equal("7000", configs.GroupValue(image, "other", "consumer.heartbeat.interval.ms"));
         Assert.Equal("9000", configs.GroupValue(image, "g", "consumer.assignment.interval.ms"));
-        Assert.Equal("latest", configs.GroupValue(image, "g", "share.auto.offset.reset"));
+        Assert.Equal("earliest", configs.GroupValue(image, "g", "share.auto.offset.reset"));
+        Assert.Equal("read_committed", configs.GroupValue(image, "g", "share.isolation.level"));
     }
 }

@@ -92,6 +92,7 @@ internal static class ConfluentNames
         "groupprotocol" => ["Classic", "Consumer"],
         "isolationlevel" => ["ReadUncommitted", "ReadCommitted"],
         "partitionassignmentstrategy" => ["Range", "RoundRobin", "CooperativeSticky"],
+        "partitioner" => ["Random", "Consistent", "ConsistentRandom", "Murmur2", "Murmur2Random"],
         "saslmechanism" => ["Gssapi", "Plain", "ScramSha256", "ScramSha512", "OAuthBearer"],
         "sasloauthbearerassertionalgorithm" => ["RS256", "ES256"],
         "sasloauthbearergranttype" => ["ClientCredentials", "JwtBearer"],

@@ -56,7 +56,6 @@ internal static class IgnoredClientKeys
         new("key.serializer", IgnoredClientKeyKind.Text, InCode),
         new("value.serializer", IgnoredClientKeyKind.Text, InCode),
         new("metadata.max.idle.ms", IgnoredClientKeyKind.Long, "topic metadata is never evicted"),
-        new("partitioner.class", IgnoredClientKeyKind.Text, InCode),
         new("partitioner.adaptive.partitioning.enable", IgnoredClientKeyKind.Bool,
             "shorter queues are always preferred"),
         new("partitioner.availability.timeout.ms", IgnoredClientKeyKind.Long,

@@ -5,9 +5,6 @@ namespace KRaftSharp.Client.Configuration;
 /// <summary>The keys of librdkafka (Confluent.Kafka) that differ from those of Kafka's Java client.</summary>
 internal static class LibrdkafkaKeys
 {
-    public const string PartitionerAdvice = "keys are hashed with murmur2 by default; for the partitions of "
-        + "consistent_random, set ProducerOptions.Partitioner or partitioner.class to Crc32Partitioner";
-
     /// <summary>librdkafka's name for a key of Kafka. Kafka's key overrides it.</summary>
     public static IReadOnlyDictionary<string, string> Aliases { get; } = new Dictionary<string, string>
     {
@@ -60,7 +57,6 @@ internal static class LibrdkafkaKeys
         "enable.auto.offset.store" => "set enable.auto.commit=false and call CommitAsync with the offsets",
         "enable.partition.eof" => "use KafkaConsumer.Lag",
         "fetch.error.backoff.ms" or "topic.metadata.refresh.fast.interval.ms" => "use retry.backoff.ms",
-        "partitioner" => PartitionerAdvice,
         "queue.buffering.max.messages" => "use buffer.memory",
         "queued.max.messages.kbytes" or "queued.min.messages" => "use ConsumerOptions.PrefetchMaxBytes",
         "receive.message.max.bytes" => "use ClientOptions.MaxResponseBytes",

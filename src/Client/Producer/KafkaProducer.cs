@@ -32,6 +32,9 @@ public sealed class KafkaProducer : IAsyncDisposable, IDisposable
     private readonly Interceptors _interceptors;
     private readonly PendingSends _pending;
     private readonly MessagingTelemetry _telemetry;
+
+    // Null in a transactional producer, whose commit fails for a record that was not written.
+    private readonly FailedPosts? _failedPosts;
     private readonly TaskCompletionSource _closeTimedOut = new();
     private TaskCompletionSource<Task>? _closing;
 
@@ -49,11 +52,7 @@ public sealed class KafkaProducer : IAsyncDisposable, IDisposable
         Failures = new SendFailures(options, runtime, _interceptors, _sender.Transactions?.State);
         _pending = new PendingSends(_appender, Failures, runtime, Unobserved);
         Unserialized = new UnserializedSends(runtime);
-        if (options is { ExpectsCrc32: true, Partitioner: null })
-        {
-            _cluster.Waits.Warn($"the setting partitioner has no effect: {LibrdkafkaKeys.PartitionerAdvice}");
-        }
-
+        _failedPosts = options.TransactionalId is null ? new FailedPosts(Unobserved) : null;
         runtime.Continuations.Attach();
         _loop = runtime.Start(_sender.RunAsync);
     }
@@ -90,6 +89,7 @@ public sealed class KafkaProducer : IAsyncDisposable, IDisposable
     public static KafkaProducer Create(ProducerOptions options, ClientRuntime runtime)
     {
         options.Validate();
+        options.RequirePartitioner();
         return new KafkaProducer(options, runtime);
     }
 
@@ -148,16 +148,20 @@ public sealed class KafkaProducer : IAsyncDisposable, IDisposable
     /// <summary>Queues a record and completes when it is in a batch, usually immediately.</summary>
     /// <param name="record">The record. Its bytes are copied.</param>
     /// <param name="onDone">An optional callback, called once on acknowledgement or failure. It runs on the sender's
-    /// thread and must be quick. Its exceptions are logged.</param>
+    /// thread and must be quick. Its exceptions are logged. Without a callback, the next flush or the close throws if
+    /// the record has failed.</param>
     /// <param name="cancellation">Cancels the wait for memory or metadata.</param>
     /// <exception cref="KafkaException">Metadata or memory was not available within <c>max.block.ms</c>.</exception>
     public ValueTask PostAsync(
         ProducerRecord record,
         Action<RecordMetadata, KafkaException?>? onDone = null,
-        CancellationToken cancellation = default) =>
-        KafkaTracing.Source.HasListeners() || _interceptors.Any
+        CancellationToken cancellation = default)
+    {
+        onDone ??= _failedPosts?.Callback;
+        return KafkaTracing.Source.HasListeners() || _interceptors.Any
             ? PostObservedAsync(record, onDone, cancellation)
             : PostNowAsync(record, new AppendRequest(WantsTask: false, onDone), cancellation);
+    }
 
     /// <summary>Sends a record and blocks until it is acknowledged. Servers should use
     /// <see cref="SendAsync"/>.</summary>
@@ -231,6 +235,8 @@ public sealed class KafkaProducer : IAsyncDisposable, IDisposable
 
     /// <summary>Waits until all earlier records are acknowledged or have failed, and their callbacks have
     /// returned.</summary>
+    /// <exception cref="KafkaException">A record that was posted without a callback has failed since the last flush.
+    /// </exception>
     public async ValueTask FlushAsync(CancellationToken cancellation = default)
     {
         await Unserialized.FlushAsync().WaitAsync(cancellation).NoContext();
@@ -244,6 +250,8 @@ public sealed class KafkaProducer : IAsyncDisposable, IDisposable
         {
             _accumulator.Schedule.EndFlush();
         }
+
+        _failedPosts?.ThrowIfAny();
     }
 
     /// <summary>Returns the metadata of a topic, cached for up to <c>metadata.max.age.ms</c>.</summary>
@@ -253,11 +261,13 @@ public sealed class KafkaProducer : IAsyncDisposable, IDisposable
             : await _cluster.CurrentTopicAsync(topic, DeadlineMs(), cancellation).NoContext();
 
     /// <summary>Waits until every record, awaited or not, is acknowledged or has failed, then closes.</summary>
+    /// <inheritdoc cref="FlushAsync" path="/exception"/>
     public ValueTask DisposeAsync() =>
         CloseAsync(_options.MaxBlock + _options.DeliveryTimeout + _options.RequestTimeout);
 
     /// <summary>Closes like <see cref="DisposeAsync"/>, but fails and logs the records that are still pending after
     /// the timeout. An open transaction is aborted.</summary>
+    /// <inheritdoc cref="FlushAsync" path="/exception"/>
     public async ValueTask CloseAsync(TimeSpan timeout)
     {
         if (timeout <= TimeSpan.Zero && timeout != Timeout.InfiniteTimeSpan)
@@ -281,6 +291,8 @@ public sealed class KafkaProducer : IAsyncDisposable, IDisposable
             _closeTimedOut.TrySetResult();
             await closed.NoContext();
         }
+
+        _failedPosts?.ThrowIfAny();
     }
 
     /// <summary>Returns the task of a typed send that has failed before it was queued.</summary>
@@ -385,7 +397,6 @@ public sealed class KafkaProducer : IAsyncDisposable, IDisposable
         Activity? span = KafkaTracing.Source.HasListeners() ? SendSpan.Start(ref record, _telemetry) : null;
         if (span is not null)
         {
-            onDone ??= Unobserved is { } unobserved ? unobserved.OnPosted : null;
             onDone = SendSpan.WrapCallback(span, onDone);
             Activity.Current = span.Parent; // the span outlives this call
         }

@@ -94,8 +94,8 @@ public sealed record ProducerOptions : ClientOptions
     /// <summary><c>interceptor.classes</c>: the interceptors, called in order. Default: none.</summary>
     public IReadOnlyList<IProducerInterceptor> Interceptors { get; init; } = [];
 
-    /// <summary>True if the properties named one of librdkafka's CRC32 partitioners.</summary>
-    internal bool ExpectsCrc32 { get; init; }
+    /// <summary>The <c>partitioner.class</c> of the properties, if this client lacks that class.</summary>
+    internal string? MissingPartitionerClass { get; init; }
 
     /// <summary>True when batches carry a producer id and a sequence.</summary>
     internal bool IsIdempotent =>
@@ -174,6 +174,19 @@ public sealed record ProducerOptions : ClientOptions
         if (!condition)
         {
             throw new KafkaConfigException(message);
+        }
+    }
+
+    /// <summary>Refuses to place records otherwise than the properties say. <c>FromProperties</c> cannot check this,
+    /// because the application may still set its own <see cref="Partitioner"/>.</summary>
+    internal void RequirePartitioner()
+    {
+        if (MissingPartitionerClass is { } name && Partitioner is null)
+        {
+            throw new KafkaConfigException(
+                "partitioner.class", name,
+                "This client cannot load that class. Use Crc32Partitioner, set ProducerOptions.Partitioner in code, "
+                + "or remove the setting to hash keys with murmur2");
         }
     }
 }

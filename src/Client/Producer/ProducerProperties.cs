@@ -7,7 +7,7 @@ namespace KRaftSharp.Client.Producer;
 /// <summary>Reads a producer's options from Kafka's properties.</summary>
 internal static class ProducerProperties
 {
-    private const string PartitionerClass = "partitioner.class";
+    private const string JavaDefaultPartitioner = "org.apache.kafka.clients.producer.internals.DefaultPartitioner";
     private const int GzipDefaultLevel = -1;
     private const int GzipMaxLevel = 9;
 
@@ -15,7 +15,7 @@ internal static class ProducerProperties
     {
         ProducerOptions options = ClientProperties.Read(reader, defaults);
         (CompressionCodec codec, int? level) = Compression(reader, defaults);
-        bool usesCrc32 = reader.Text(PartitionerClass) == nameof(Crc32Partitioner);
+        (IPartitioner? partitioner, string? missingClass) = ReadPartitioner(reader, defaults);
         options = options with
         {
             Acks = ReadAcks(reader, defaults.Acks),
@@ -36,9 +36,8 @@ internal static class ProducerProperties
             CompressionLevel = level,
             TransactionalId = reader.NonEmpty("transactional.id") ?? defaults.TransactionalId,
             TransactionTimeout = reader.IntMs("transaction.timeout.ms", defaults.TransactionTimeout, int.MinValue),
-            Partitioner = usesCrc32 ? new Crc32Partitioner() : defaults.Partitioner,
-            ExpectsCrc32 =
-                reader.Peek("partitioner")?.StartsWith("consistent", StringComparison.OrdinalIgnoreCase) == true,
+            Partitioner = partitioner,
+            MissingPartitionerClass = missingClass,
             IgnoreKeys = reader.Bool("partitioner.ignore.keys", defaults.IgnoreKeys),
         };
         if (!reader.Has("delivery.timeout.ms"))
@@ -60,9 +59,25 @@ internal static class ProducerProperties
             }
         }
 
-        ClientProperties.Finish(
-            reader, [.. IgnoredClientKeys.Producer.Where(one => !usesCrc32 || one.Key != PartitionerClass)], options);
+        ClientProperties.Finish(reader, IgnoredClientKeys.Producer, options);
         return options;
+    }
+
+    // Kafka's setting overrides that of librdkafka, whose values Confluent.Kafka spells without underscores.
+    private static (IPartitioner? Partitioner, string? MissingClass) ReadPartitioner(
+        PropertyReader reader, ProducerOptions defaults)
+    {
+        string? algorithm = reader.Text("partitioner");
+        return (reader.Text("partitioner.class"), algorithm?.Replace("_", "").ToLowerInvariant()) switch
+        {
+            (nameof(Crc32Partitioner), _) or (null or "", "consistentrandom") => (new Crc32Partitioner(), null),
+            (JavaDefaultPartitioner, _) or (null or "", null or "" or "murmur2random") => (defaults.Partitioner, null),
+            ({ Length: > 0 } other, _) => (null, other),
+            _ => throw new KafkaConfigException(
+                "partitioner", algorithm,
+                "Use consistent_random, which selects Crc32Partitioner, or murmur2_random. For another algorithm, "
+                + "remove the setting and set ProducerOptions.Partitioner in code"),
+        };
     }
 
     private static Acks ReadAcks(PropertyReader reader, Acks defaults) => !reader.Has("acks")

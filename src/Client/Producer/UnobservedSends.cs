@@ -66,15 +66,6 @@ internal sealed class UnobservedSends(TimeProvider time, Action<string> writeLin
         }
     }
 
-    /// <summary>The callback for a traced post that has none of its own.</summary>
-    public void OnPosted(RecordMetadata record, KafkaException? error)
-    {
-        if (error is not null)
-        {
-            Watch(record.Partition.Topic, error, 1, static () => false);
-        }
-    }
-
     /// <summary>Returns a task with the result of a send, and watches its error.</summary>
     public Task<RecordMetadata> Wrap(string topic, Task<RecordMetadata> send)
     {

@@ -36,7 +36,6 @@ public sealed class SilentClientTests
     }
 
     [Theory]
-    [InlineData("partitioner", "consistent_random", "Crc32Partitioner")]
     [InlineData("enable.auto.offset.store", "false", "ConsumeAsync")]
     public void LibrdkafkaSetting_PutsRecordsAtRisk_IsNamedWithItsRemedy(string key, string value, string remedy)
     {

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Producer;
 using KRaftSharp.Client.Serialization;
+using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Tests.Unit.Client;
 
@@ -40,6 +41,7 @@ public sealed class UnobservedSendTests
             if (kind == "post")
             {
                 await producer.PostAsync(record, isReceived ? static (_, _) => { } : null);
+                Assert.Equal(isReceived, await Record.ExceptionAsync(async () => await producer.FlushAsync()) is null);
                 return producer.Unobserved!;
             }
 
@@ -73,16 +75,27 @@ public sealed class UnobservedSendTests
         Assert.Contains("not shown", _lines.Last());
     }
 
-    [Fact]
-    public void Post_WithoutACallback_IsReportedOnlyIfItFails()
+    [Theory]
+    [InlineData("flush")]
+    [InlineData("close")]
+    [InlineData("dispose")]
+    public async Task Posts_FailWithoutACallback_AreThrownOnceByTheNextWait(string wait)
     {
-        UnobservedSends unobserved = new(new ManualTime(), _lines.Enqueue);
-        RecordMetadata record = new(new("t", 0), -1, -1);
+        ModelCluster cluster = new(1, 1, false) { MaxMessageBytes = 1 };
+        await using KafkaProducer producer =
+            KafkaProducer.Create(new() { BootstrapServers = "broker:1" }, cluster.Runtime with { WriteError = null });
+        await producer.PostAsync(new() { Topic = "t" });
+        await producer.PostAsync(new() { Topic = "t" }, static (_, _) => { });
+        await producer.PostAsync(new() { Topic = "t" });
 
-        unobserved.OnPosted(record, error: null);
-        unobserved.OnPosted(record, new KafkaException("lost"));
-        unobserved.Report(minAgeMs: 0);
+        KafkaException error = await Assert.ThrowsAsync<KafkaException>(async () => await (wait switch
+        {
+            "flush" => producer.FlushAsync(),
+            "close" => producer.CloseAsync(TimeSpan.FromHours(1)),
+            _ => producer.DisposeAsync(),
+        }));
 
-        Assert.Contains("1 send(s) to topic 't' failed", Assert.Single(_lines));
+        Assert.Equal(ErrorCode.MessageTooLarge, error.Code);
+        Assert.Contains("2 to topic 't'", error.Message);
     }
 }

@@ -52,12 +52,8 @@ internal sealed class RemoteForms(
         new TopicForm(topic.Name, isKey, subject is { Exists: true } found ? found.Name : null)
             .Decide(await ValidationAsync(), subject?.Type == SchemaType.Json, newest);
 
-    private Task<IReadOnlySet<AclOperation>?> ReadAllowedAsync()
-    {
-        // All other requests follow this one.
-        context.Cluster.KeepToReachedBroker(admin);
-        return TryAskAsync(admin.Acls.AllowedOnTopicsAsync([topic.Name], cancellation));
-    }
+    private Task<IReadOnlySet<AclOperation>?> ReadAllowedAsync() =>
+        TryAskAsync(admin.Acls.AllowedOnTopicsAsync([topic.Name], cancellation));
 
     private async Task<Dictionary<string, string?>> ReadConfigsAsync()
     {

@@ -64,7 +64,6 @@ internal sealed class AdminEndpoints
     {
         ConfigDetail detail = new() { Keys = keys };
         var brokers = (await admin.Cluster.DescribeAsync(cancellation: cancellation)).Brokers;
-        context.Cluster.KeepToReachedBroker(admin);
         var calls = brokers.Select(async broker =>
             (broker, await admin.Configs.DescribeAsync([ConfigResource.Broker(broker.Id)], detail, cancellation)));
         await foreach (var call in Task.WhenEach(calls))

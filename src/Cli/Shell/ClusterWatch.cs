@@ -1,5 +1,5 @@
+using System.Collections.Concurrent;
 using KRaftSharp.Client;
-using KRaftSharp.Client.Admin;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 
@@ -19,9 +19,7 @@ internal sealed class ClusterWatch(Action<string, BrokerAddress> onFound, Action
 
     private readonly Lock _gate = new();
     private readonly Dictionary<BrokerAddress, string> _strangers = [];
-    private readonly HashSet<BrokerAddress> _reached = [];
     private readonly TaskCompletionSource<string> _replaced = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private BrokerAddress? _lastReached;
     private string? _id;
     private int _longCalls;
     private int _quotaWaits;
@@ -31,6 +29,8 @@ internal sealed class ClusterWatch(Action<string, BrokerAddress> onFound, Action
     public bool WaitsForQuota { get; init; } = true;
 
     public AddressFindings Addresses { get; } = new(TimeProvider.System);
+
+    public ConcurrentDictionary<BrokerAddress, bool> Responders { get; } = new();
 
     public MissingRights Rights { get; } = new();
 
@@ -64,32 +64,10 @@ internal sealed class ClusterWatch(Action<string, BrokerAddress> onFound, Action
             }
 
             _strangers.Remove(address);
-            _reached.Add(address);
-            _lastReached = address;
         }
 
         Addresses.OnConnected(address, cluster);
         return null;
-    }
-
-    public bool HasReached(BrokerAddress address)
-    {
-        lock (_gate)
-        {
-            return _reached.Contains(address);
-        }
-    }
-
-    /// <summary>Makes a client send its requests for any broker to one that has responded. Once the client knows all
-    /// brokers, it would otherwise ask a random one, and that one can hang.</summary>
-    /// <remarks>Only for brief work: a broker that is cut off from the controller responds too, with old metadata.
-    /// </remarks>
-    public void KeepToReachedBroker(KafkaAdmin admin)
-    {
-        lock (_gate)
-        {
-            admin.Calls.Cluster.Favourite ??= _lastReached;
-        }
     }
 
     public void OnConnectFailed(BrokerAddress address, string? reason) => Addresses.OnConnectFailed(address, reason);

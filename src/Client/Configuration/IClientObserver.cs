@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 
@@ -9,14 +10,14 @@ namespace KRaftSharp.Client;
 /// <c>Admit</c> can see which cluster it has reached.</remarks>
 internal interface IClientObserver
 {
+    /// <summary>The addresses that have responded to any client of this task.</summary>
+    ConcurrentDictionary<BrokerAddress, bool> Responders { get; }
+
     void OnConnecting(BrokerAddress address);
 
     /// <summary>Returns null, or the reason why a new connection must not be used.</summary>
     /// <param name="cluster">Null for the listener of a controller, which serves no metadata.</param>
     string? Admit(BrokerAddress address, MetadataResponse? cluster);
-
-    /// <summary>True if a client of this task has had a connection to the address admitted.</summary>
-    bool HasReached(BrokerAddress address);
 
     /// <param name="reason">Null if the client was closed before it had a result.</param>
     void OnConnectFailed(BrokerAddress address, string? reason);

@@ -226,14 +226,20 @@ internal sealed class ClusterClient : IAsyncDisposable
     }
 
     /// <summary>Tries the known brokers, then the bootstrap servers, until one responds.</summary>
-    /// <remarks>Each address is tried once. The caller retries, and disposes the response.</remarks>
+    /// <remarks>Each address is tried once. The caller retries, and disposes the response. See also
+    /// <see cref="BrokerRace"/>.</remarks>
     public async Task<BrokerResponse> SendToAnyAsync(
         IApiMessage request, VersionRange versions, TimeSpan timeout, BrokerAddress? preferred = null)
     {
         List<BrokerResponse> failures = [];
-        foreach (BrokerAddress address in Candidates(preferred))
+
+        // The servers of a command can belong to several clusters, and their order then decides which one it uses.
+        bool isAnyAsGood = (preferred ?? Favourite) is null && (_options.Observer is null || Bootstrap.IsComplete);
+        using BrokerRace race = new(
+            Candidates(preferred), address => ChannelTo(address).SendAsync(request, versions, timeout),
+            isAnyAsGood && BrokerRace.IsSafeToRepeat(request) ? _runtime.Time : null);
+        while (await race.NextAsync().NoContext() is var (address, response))
         {
-            BrokerResponse response = await ChannelTo(address).SendAsync(request, versions, timeout).NoContext();
             if (response.Status == ResponseStatus.Ok)
             {
                 Bootstrap.Complete();
@@ -438,9 +444,7 @@ internal sealed class ClusterClient : IAsyncDisposable
 
         List<BrokerAddress> ordered = (preferred ?? Favourite) is { } first ? [first] : [];
         ordered.AddRange(known);
-
-        // A command of the CLI has several clients. If its first server hangs, only the first of them waits for it.
-        ordered.AddRange(_bootstrap.OrderBy(server => _options.Observer?.HasReached(server) != true));
+        ordered.AddRange(_bootstrap);
 
         // Finally try the brokers that earlier responses have listed. An admin client may never refresh its view, but
         // must keep working if its only bootstrap server stops.
@@ -448,9 +452,36 @@ internal sealed class ClusterClient : IAsyncDisposable
 
         // A request would wait behind an overdue one, until the request timeout if the broker is silent. A caller that
         // prefers a broker wants to read its own changes there, and so accepts that wait.
-        return [.. ordered.Distinct().OrderBy(address => OpenedChannel(address) is BrokerSocketChannel channel
-            ? (address != preferred && StallMonitor.IsStalled(channel), channel.IsDegraded)
-            : (false, false))];
+        List<BrokerAddress> candidates = [.. ordered.Distinct().OrderBy(RankOf)];
+        if (known is [var drawn, ..] && drawn != candidates[0] && (preferred ?? Favourite) is null)
+        {
+            _ = GreetAsync(drawn);
+        }
+
+        return candidates;
+
+        (bool IsStalled, bool IsDegraded, bool IsUntried) RankOf(BrokerAddress address)
+        {
+            bool isUntried = address != (preferred ?? Favourite) && IsUntried(address);
+            return OpenedChannel(address) is BrokerSocketChannel channel
+                ? (address != preferred && StallMonitor.IsStalled(channel), channel.IsDegraded, isUntried)
+                : (false, false, isUntried);
+        }
+    }
+
+    private bool IsUntried(BrokerAddress address) =>
+        _runtime.Connector is SocketConnector sockets && !sockets.HasResponded(address);
+
+    /// <summary>Lets a broker that has never responded show that it works, while no caller waits for it. The client
+    /// would otherwise ask one broker permanently, which may be cut off from the controller and have old metadata.
+    /// </summary>
+    private async Task GreetAsync(BrokerAddress address)
+    {
+        if (IsUntried(address) && ChannelTo(address) is { InFlight: 0 } channel)
+        {
+            using BrokerResponse response = await channel.SendAsync(
+                new MetadataRequest { Topics = [] }, new VersionRange(4, short.MaxValue), RefreshTimeout).NoContext();
+        }
     }
 
     private IBrokerChannel? OpenedChannel(BrokerAddress address)

@@ -168,11 +168,12 @@ internal sealed class BrokerSocketChannel : IAbortableChannel
             _ = WriteAsync(connection);
             while (await link.ReceiveAsync().NoContext() is { } frame)
             {
-                OnResponse(frame, link.HasFrame);
                 if (!hasResponded)
                 {
                     Responders[Address] = hasResponded = true;
                 }
+
+                OnResponse(frame, link.HasFrame);
             }
 
             throw hasResponded || _options.UsesSasl

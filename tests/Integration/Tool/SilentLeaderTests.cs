@@ -136,24 +136,31 @@ public sealed class SilentLeaderTests
     }
 
     [Fact]
-    public async Task KeepToReachedBroker_ClientKnowsAllBrokers_AsksNoOtherOne()
+    public async Task Requests_OneBrokerHangs_GoToAllThatHaveResponded()
     {
         await using KafkaTestCluster cluster = await KafkaTestCluster.StartAsync(3);
-        ClusterWatch watch = new((_, _) => { }, _ => { });
-        AdminOptions options = new() { BootstrapServers = cluster.Nodes[1].Address, Observer = watch };
-        await using KafkaAdmin admin = KafkaAdmin.Create(options);
+        await using KafkaAdmin admin = KafkaAdmin.Create(new() { BootstrapServers = cluster.Nodes[1].Address });
         await admin.Calls.Cluster.RefreshAsync();
-
-        watch.KeepToReachedBroker(admin);
-        HashSet<BrokerAddress?> asked = [];
-        for (int i = 0; i < 20; i++)
+        HashSet<string> asked = [];
+        using (cluster.Faults.Delay(ApiKey.Metadata, TimeSpan.FromHours(1), nodeId: cluster.Nodes[0].Id))
         {
-            using BrokerResponse response =
-                await admin.Calls.Cluster.SendToAnyAsync(new MetadataRequest(), new(4, short.MaxValue), Limit);
-            asked.Add(response.From);
+            await Wait.UntilAsync(async () => await AskAsync() && asked.Count == 2);
+            for (int i = 0; i < 20; i++)
+            {
+                await AskAsync();
+            }
         }
 
-        Assert.NotNull(Assert.Single(asked));
+        Assert.DoesNotContain(cluster.Nodes[0].Address, asked);
+
+        // This request goes to one broker at a time, so it would wait for one that hangs.
+        async Task<bool> AskAsync()
+        {
+            using BrokerResponse response =
+                await admin.Calls.Cluster.SendToAnyAsync(new ListGroupsRequest(), VersionRange.All, Limit);
+            asked.Add($"{response.From}");
+            return response.Status == ResponseStatus.Ok;
+        }
     }
 
     private static Task<ToolRun> DoAsync(KafkaTestCluster cluster, string command, string input = "") =>

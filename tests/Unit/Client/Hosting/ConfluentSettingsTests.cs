@@ -55,7 +55,7 @@ public sealed class ConfluentSettingsTests
                 property.SetValue(theirs, value);
                 (string key, string text) = theirs.Single();
                 string path = section + property.Name;
-                bool isIgnored = Read(path, $"{value}").Any(line => line.Contains(key))
+                bool isIgnored = key != "partitioner" && Read(path, $"{value}").Any(line => line.Contains(key))
                     && !key.StartsWith("sasl.", StringComparison.Ordinal);
 
                 Assert.Equal(key, OptionNames.KeyOf(property.Name));

@@ -13,7 +13,6 @@ using Readings;
 HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
 builder.Logging.AddConsole().SetMinimumLevel(LogLevel.Warning);
 builder.Configuration["ConnectionStrings:kafka"] = args.ElementAtOrDefault(0) ?? "127.0.0.1:19092";
-builder.Configuration["Kafka:Consumer:OffsetReset"] = "Earliest";
 builder.Services.AddKafka("kafka");
 builder.Services.AddMessagePackSerde<Reading>().AddTopicProducer<string, Reading>("readings");
 builder.Services.AddKafkaWorker<Display>(groupId: "display", topic: "readings");

@@ -1,6 +1,5 @@
 // A consumer with retry topics and dead letters: dotnet run --project samples/Retries [SERVERS [TOPIC [KEY=VALUE...]]]
 // The record {"id":7,"failures":1} fails once and then succeeds. With 3 or more failures it becomes a dead letter.
-using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using KRaftSharp.Client.Consumer;
@@ -21,7 +20,7 @@ builder.Logging.AddConsole(console => console.LogToStandardErrorThreshold = LogL
 builder.Services.AddKafkaProducer(_ => new() { BootstrapServers = servers });
 builder.Services.AddKafkaWorker<Shipping>(new ResilientConsumerOptions
 {
-    Consumer = ConsumerOptions.FromProperties(properties) with { OffsetReset = OffsetReset.Earliest },
+    Consumer = ConsumerOptions.FromProperties(properties),
     Topics = [args.ElementAtOrDefault(1) ?? "orders"],
     RetryDelays = [TimeSpan.FromMilliseconds(300), TimeSpan.FromSeconds(1)],
     MaxConcurrency = 8,
@@ -41,12 +40,18 @@ internal sealed class Shipping(ResilientConsumerOptions options, KafkaProducer p
     protected override async ValueTask HandleAsync(TypedRecord<string?, Order?> record, CancellationToken stopping)
     {
         await Task.Delay(20, stopping); // stands for a call to the warehouse
-        string failures = DeadLetterHeaders.Read(record.Raw, DeadLetterHeaders.DeliveryCount) ?? "0";
-        if (int.Parse(failures, CultureInfo.InvariantCulture) < record.Value?.Failures)
+        if (record.Call.Attempt <= record.Value?.Failures)
         {
             throw new InvalidOperationException("out of stock");
         }
 
         Console.WriteLine($"{record.Raw.TopicPartition}\t{record.Raw.Offset}\t{record.Value?.Id}");
     }
+
+    // These orders do not depend on each other, so a failed one waits in a retry topic and not in its place.
+    protected override ValueTask<RecordErrorAction> OnErrorAsync(
+        ConsumerRecord record, Exception exception, int attempt, CancellationToken stopping) =>
+        exception is InvalidOperationException
+            ? new(RecordErrorAction.RetryLater)
+            : base.OnErrorAsync(record, exception, attempt, stopping);
 }

@@ -69,7 +69,6 @@ public sealed class OrderTests : IAsyncLifetime
             return await _cluster.Topic("orders.shipping.dlq").ReadAsync() is [{ Key: "bob" }];
         });
 
-        Assert.Single(await _cluster.Topic("orders.shipping.retry-3").ReadAsync());
         Assert.Empty(await _cluster.Topic("parcels").ReadAsync());
     }
 }

@@ -18,8 +18,8 @@ internal sealed class HostStart
         services.AddOptions<HostStart>().Configure<IServiceProvider>((_, provider) => step(provider))
             .ValidateOnStart().Services;
 
-    /// <summary>Adds the step that gives the consumer services the host's clock and stop signal, and finds conflicts
-    /// among them.</summary>
+    /// <summary>Adds the step that gives the consumer services the host's clock, stop signal and
+    /// <see cref="SoloGate"/>, and finds conflicts among them.</summary>
     public static IServiceCollection PrepareServices(IServiceCollection services)
     {
         if (services.Any(descriptor => descriptor.ServiceType == typeof(HostStart)))
@@ -33,6 +33,8 @@ internal sealed class HostStart
             UnkeyedConsumer.Check(services, provider);
             CheckTopics(consumers);
             PrepareStop(consumers, provider);
+            SoloGate solo = new(TimeProvider.System);
+            Array.ForEach(consumers, consumer => consumer.State.Solo = solo);
             if (provider.GetService<TimeProvider>() is { } time && time != TimeProvider.System)
             {
                 Array.ForEach(consumers, consumer => consumer.UseClock(time));

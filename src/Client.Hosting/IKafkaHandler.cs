@@ -11,7 +11,7 @@ namespace KRaftSharp.Client.Hosting;
 public interface IKafkaHandler<TKey, TValue> : IKafkaWorker
 {
     /// <summary>Handles one record, at least once. After an exception, the record is retried later, or waits for the
-    /// end of an outage.</summary>
+    /// end of an outage. <see cref="TypedRecord{TKey, TValue}.Call"/> has the attempt and the deadline.</summary>
     ValueTask HandleAsync(TypedRecord<TKey, TValue> record, CancellationToken stopping);
 
     /// <summary>Decides how to continue after a failure, in a scope of its own. Null takes the default action of

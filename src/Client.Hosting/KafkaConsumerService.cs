@@ -8,8 +8,8 @@ namespace KRaftSharp.Client.Hosting;
 /// <see cref="HandleAsync"/> to process records.</summary>
 /// <remarks>
 /// The service owns its consumer and closes it. A transient error (<see cref="KafkaException.IsTransient"/>) is logged
-/// and retried after <see cref="RetryPause"/>. Any other error stops the service, and by default the host, with exit
-/// code 1. If <see cref="HandleAsync"/> throws, its records are not committed and are read again.
+/// and retried after <see cref="RetryPause"/>. Any other error stops the service, and by default the host.
+/// If <see cref="HandleAsync"/> throws, its records are not committed and are read again.
 /// </remarks>
 public abstract class KafkaConsumerService(KafkaConsumer consumer, ILogger logger) : BackgroundService, IConsumerService
 {

@@ -9,9 +9,7 @@ namespace KRaftSharp.Client.Hosting;
 /// <summary>A background service that handles typed records one at a time, at least once, until the host stops.
 /// </summary>
 /// <remarks>The service owns its consumer and closes it. Each record has a <c>process</c> span. A record that fails is
-/// logged with its partition and offset, and <see cref="OnErrorAsync"/> decides how to continue. As with any consumer,
-/// <see cref="OffsetReset.Latest"/> can skip the first records of an added partition. To get them, use
-/// <see cref="OffsetReset.Earliest"/> or <see cref="ResilientConsumerService{TKey, TValue}"/>.</remarks>
+/// logged with its partition and offset, and <see cref="OnErrorAsync"/> decides how to continue.</remarks>
 public abstract class KafkaConsumerService<TKey, TValue> : BackgroundService, IConsumerService
 {
     private static readonly TimeSpan PollTime = TimeSpan.FromSeconds(1);

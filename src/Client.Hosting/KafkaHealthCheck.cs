@@ -5,17 +5,17 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 namespace KRaftSharp.Client.Hosting;
 
 /// <summary>A health check that verifies that the cluster responds and has enough brokers.</summary>
-/// <remarks>Registered by <c>AddKafka</c>, it also names each consumer service that waits or has stopped.</remarks>
+/// <remarks>Registered by <c>AddKafka</c>, it also names each consumer service that waits or has stopped, and each
+/// typed producer whose schema the registry refuses. It suits a readiness probe.</remarks>
 /// <param name="admin">The client that queries the cluster.</param>
 /// <param name="leastBrokers">The minimum number of brokers. With fewer, the status is degraded.</param>
 public sealed class KafkaHealthCheck(KafkaAdmin admin, int leastBrokers = 1) : IHealthCheck
 {
-    private const int MaxCalls = 4;
-    private static readonly TimeSpan HeadStart = TimeSpan.FromSeconds(1);
-
     internal IReadOnlyList<IConsumerService> Services { get; init; } = [];
 
     internal IReadOnlyList<IHealthSource> Sources { get; init; } = [];
+
+    internal IReadOnlyList<SchemaCheck> Schemas { get; init; } = [];
 
     internal KafkaProducer? Producer { get; init; }
 
@@ -23,6 +23,8 @@ public sealed class KafkaHealthCheck(KafkaAdmin admin, int leastBrokers = 1) : I
     public async Task<HealthCheckResult> CheckHealthAsync(
         HealthCheckContext context, CancellationToken cancellationToken = default)
     {
+        Task<HealthCheckResult?[]> schemas = Task.WhenAll(
+            Schemas.Select(schema => schema.FindProblemAsync(context.Registration.FailureStatus, cancellationToken)));
         HealthCheckResult cluster;
         try
         {
@@ -35,7 +37,7 @@ public sealed class KafkaHealthCheck(KafkaAdmin admin, int leastBrokers = 1) : I
             cluster = new(context.Registration.FailureStatus, "the cluster does not respond in time", error);
         }
 
-        HealthCheckResult[] all = [.. FindProblems(context), cluster];
+        HealthCheckResult[] all = [.. FindProblems(context), .. (await schemas).OfType<HealthCheckResult>(), cluster];
         return new(all.Min(it => it.Status), string.Join("; ", all.Select(it => it.Description)), cluster.Exception);
     }
 
@@ -45,10 +47,9 @@ public sealed class KafkaHealthCheck(KafkaAdmin admin, int leastBrokers = 1) : I
     {
         foreach (IConsumerService service in Services)
         {
-            if (service.State.Failure is { } error)
+            if (LivenessCheck.FindStop(service) is { } stop)
             {
-                yield return new(
-                    context.Registration.FailureStatus, $"{service.Handler.Name} has stopped: {error.Message}");
+                yield return new(context.Registration.FailureStatus, stop);
             }
             else if (service.State.WaitReason is { } reason)
             {
@@ -72,7 +73,7 @@ public sealed class KafkaHealthCheck(KafkaAdmin admin, int leastBrokers = 1) : I
     {
         try
         {
-            ClusterDescription cluster = await DescribeAsync(cancellationToken);
+            ClusterDescription cluster = await admin.Cluster.DescribeAsync(cancellation: cancellationToken);
             string found = $"cluster {cluster.ClusterId} has {cluster.Brokers.Count} brokers";
             return cluster.Brokers.Count >= leastBrokers
                 ? HealthCheckResult.Healthy(found)
@@ -83,24 +84,5 @@ public sealed class KafkaHealthCheck(KafkaAdmin admin, int leastBrokers = 1) : I
             return new HealthCheckResult(
                 context.Registration.FailureStatus, "the cluster does not respond: " + error.Message, error);
         }
-    }
-
-    /// <summary>Describes the cluster, and sends a further request each second until one has ended. The client sends
-    /// each further request to a broker that has no overdue response, so one unresponsive broker does not use up the
-    /// time of the check.</summary>
-    private async Task<ClusterDescription> DescribeAsync(CancellationToken cancellation)
-    {
-        using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        List<Task<ClusterDescription>> calls = [];
-        do
-        {
-            calls.Add(admin.Cluster.DescribeAsync(cancellation: ended.Token));
-            await Task.WhenAny([.. calls, Task.Delay(HeadStart, ended.Token)]);
-        }
-        while (calls.Count < MaxCalls && !ended.IsCancellationRequested && !calls.Exists(call => call.IsCompleted));
-
-        Task<ClusterDescription> first = await Task.WhenAny(calls);
-        await ended.CancelAsync();
-        return await first;
     }
 }

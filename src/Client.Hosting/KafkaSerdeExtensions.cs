@@ -27,6 +27,9 @@ public static class KafkaSerdeExtensions
             topic, (provider, key) => provider.GetRequiredKeyedService<TopicProducer<TKey, TValue>>(key));
         services.TryAddSingleton<ITopicProducer<TKey, TValue>>(
             provider => provider.GetRequiredService<TopicProducer<TKey, TValue>>());
+        services.AddSingleton(provider => new SchemaCheck(
+            topic, provider.GetRequiredKeyedService<TopicProducer<TKey, TValue>>(topic).PrepareAsync,
+            TimeProvider.System));
         return HostStart.Add(
             services, provider => provider.GetRequiredKeyedService<TopicProducer<TKey, TValue>>(topic));
     }

@@ -57,7 +57,7 @@ internal sealed class QueueService<TKey, TValue> : BackgroundService, IConsumerS
         using CancellationTokenSource stop = State.LinkStop(stoppingToken);
         using StarvationGuard guard = new(_options.MaxConcurrency);
         await using KafkaAdmin admin = KafkaAdmin.Create(_member);
-        _setup = new(admin, _member, _options, State);
+        _setup = new(admin, _member, _options, _time, State);
         State.Producer = KafkaProducer.Create(
             ProducerOptions.FromClient(_member) with { Partitioner = new RetryPartitioner(_setup.Topics) });
         try

@@ -9,7 +9,7 @@ using Microsoft.Extensions.Logging;
 
 namespace KRaftSharp.Client.Hosting;
 
-/// <summary>A consumer service that moves failed records to retry topics and then to a dead letter topic, and handles
+/// <summary>A consumer service that retries failed records and then moves them to a dead letter topic, and handles
 /// different keys in parallel.</summary>
 /// <remarks>Delivery is at least once: an offset is committed when all earlier records are handled or stored in the
 /// next topic. Handlers run while the consumer polls, so they must not use it. The producer must not be transactional
@@ -59,8 +59,9 @@ public abstract class ResilientConsumerService<TKey, TValue> : KafkaConsumerServ
     protected sealed override ValueTask BeginAsync(KafkaConsumer consumer, CancellationToken stopping) =>
         _setup.CreateMissingAsync(stopping);
 
-    /// <summary>Decides how to continue after a failure. By default a handler's error is retried later, an unreadable
-    /// record is a dead letter, and an outage of the cluster or the schema registry pauses the service. An error
+    /// <summary>Decides how to continue after a failure. By default a handler's error gets
+    /// <see cref="RecordErrorAction.RetryInOrder"/>, an unreadable record
+    /// is a dead letter, and an outage of the cluster or the schema registry pauses the service. An error
     /// that can be another outage gets <see cref="RecordErrorAction.WaitOrRetryLater"/>: a transient error of a
     /// database, an error of the network, a timeout, and any error of a batch handler.</summary>
     /// <param name="attempt">1 for the first failure. It counts across retry topics, but not during a pause or an
@@ -83,16 +84,20 @@ public abstract class ResilientConsumerService<TKey, TValue> : KafkaConsumerServ
                 ? new((records, aborted) => ProcessAsync(records, handle, aborted), _topics.Options, _clock)
                 : null,
         };
-        StartOffsets starts = new(Consumer, _topics, _setup.CreatedLater);
-        RecordPump pump = new(Consumer, _topics, starts, runner, RetryPause, Clock, State);
-        await ServiceLoop.RunAsync(Consumer, SubscribeAsync, pump.StepAsync, RetryPause, State, stop.Token);
+        RecordPump pump = new(Consumer, _topics, runner, RetryPause, Clock, State);
+        WorkerSubscription subscription = new(Consumer, _topics, _setup, pump, TimeProvider.System, Logger);
+        await ServiceLoop.RunAsync(Consumer, SubscribeAsync, StepAsync, RetryPause, State, stop.Token);
 
         async ValueTask SubscribeAsync(KafkaConsumer consumer, CancellationToken stopping)
         {
             await BeginAsync(consumer, stopping);
-            consumer.Subscribe(_topics.Stages.Keys, pump);
-            ResilientConsumerOptions options = _topics.Options;
-            ServiceLogMessages.Subscribed(Logger, options.Topics, options.Consumer.GroupId!, options.RetryDelays);
+            await subscription.BeginAsync(stopping);
+        }
+
+        async Task StepAsync(CancellationToken stopping)
+        {
+            await subscription.UpdateAsync(stopping);
+            await pump.StepAsync(stopping);
         }
     }
 

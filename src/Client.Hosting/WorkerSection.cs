@@ -1,6 +1,8 @@
+using System.Threading.RateLimiting;
 using KRaftSharp.Client.Configuration;
 using KRaftSharp.Client.Hosting.Sections;
 using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace KRaftSharp.Client.Hosting;
 
@@ -14,6 +16,7 @@ internal static class WorkerSection
         nameof(ResilientConsumerOptions.MaxPendingRecords), nameof(ResilientConsumerOptions.MaxPendingBytes),
         nameof(ResilientConsumerOptions.DrainTimeout), nameof(ResilientConsumerOptions.MaxBatchSize),
         nameof(ResilientConsumerOptions.MaxBatchWait), nameof(ResilientConsumerOptions.OutageGracePeriod),
+        nameof(ResilientConsumerOptions.HandlerTimeout),
     ];
 
     private static readonly string[] QueueNames =
@@ -21,6 +24,7 @@ internal static class WorkerSection
         ClientSections.ShareConsumer, nameof(QueueWorkerOptions.Topics), nameof(QueueWorkerOptions.MaxConcurrency),
         nameof(QueueWorkerOptions.DrainTimeout), nameof(QueueWorkerOptions.OutageGracePeriod),
         nameof(QueueWorkerOptions.RetryDelays), nameof(QueueWorkerOptions.RetryFor),
+        nameof(QueueWorkerOptions.HandlerTimeout),
     ];
 
     /// <param name="group">The group, unless the section names another.</param>
@@ -44,6 +48,8 @@ internal static class WorkerSection
             MaxPendingBytes = Value(
                 section, nameof(defaults.MaxPendingBytes), defaults.MaxPendingBytes,
                 it => SectionValues.Number(it, 1, long.MaxValue)),
+            HandlerTimeout = Value(section, nameof(defaults.HandlerTimeout), defaults.HandlerTimeout, Limit),
+            RateLimiter = LimiterOf(provider, group ?? (section as IConfigurationSection)?.Key),
             DrainTimeout = Value(section, nameof(defaults.DrainTimeout), defaults.DrainTimeout, Duration),
             OutageGracePeriod =
                 Value(section, nameof(defaults.OutageGracePeriod), defaults.OutageGracePeriod, Duration),
@@ -64,6 +70,8 @@ internal static class WorkerSection
             RetryDelays = Value(section, nameof(defaults.RetryDelays), defaults.RetryDelays, Durations),
             RetryFor = Value(section, nameof(defaults.RetryFor), defaults.RetryFor, it => Duration(it)),
             MaxConcurrency = Value(section, nameof(defaults.MaxConcurrency), defaults.MaxConcurrency, Count),
+            HandlerTimeout = Value(section, nameof(defaults.HandlerTimeout), defaults.HandlerTimeout, Limit),
+            RateLimiter = LimiterOf(provider, group ?? (section as IConfigurationSection)?.Key),
             DrainTimeout = Value(section, nameof(defaults.DrainTimeout), defaults.DrainTimeout, Duration),
             OutageGracePeriod =
                 Value(section, nameof(defaults.OutageGracePeriod), defaults.OutageGracePeriod, Duration),
@@ -94,6 +102,11 @@ internal static class WorkerSection
 
     private static T Value<T>(IConfiguration section, string name, T missing, Func<IConfigurationSection, T> read) =>
         section.GetSection(name) is var entry && entry.Exists() ? read(entry) : missing;
+
+    private static RateLimiter? LimiterOf(IServiceProvider provider, string? worker) =>
+        worker is null ? null : provider.GetKeyedService<RateLimiter>(worker);
+
+    private static TimeSpan? Limit(IConfigurationSection entry) => Duration(entry);
 
     private static int Count(IConfigurationSection entry) => (int)SectionValues.Number(entry, 1);
 

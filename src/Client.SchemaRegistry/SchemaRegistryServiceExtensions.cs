@@ -13,7 +13,7 @@ namespace KRaftSharp.Client.SchemaRegistry;
 /// <summary>Registers a registry's client, and the types that typed producers and workers write and read through it.
 /// </summary>
 /// <remarks>The host's start validates the options, but does not call the registry. A producer registers its schema at
-/// its first send.</remarks>
+/// its first send, or earlier for the health check of KRaftSharp.Client.Hosting.</remarks>
 public static class SchemaRegistryServiceExtensions
 {
     /// <summary>Registers a singleton client.</summary>

@@ -235,11 +235,12 @@ public sealed class KafkaTestCluster : IAsyncDisposable
 
     /// <summary>Returns all current records of a topic, sorted by partition and offset. The faults that select an API,
     /// such as <c>Faults.Fail</c>, apply to its fetches.</summary>
-    /// <param name="isolation">The consumer options, for example to set the isolation level.</param>
+    /// <param name="isolation">The consumer options, for example to set the isolation level. Without them,
+    /// the result also has the records of open and aborted transactions.</param>
     public Task<IReadOnlyList<TestRecord>> ReadAllAsync(string topic, ConsumerOptions? isolation = null) =>
         Deadline.RunAsync(() => $"the records of {topic}", async limit =>
         {
-            ConsumerOptions options = isolation ?? new();
+            ConsumerOptions options = isolation ?? new() { IsolationLevel = IsolationLevel.ReadUncommitted };
             await using KafkaConsumer consumer =
                 CreateConsumer(options with { ClientId = PlainClientId, OffsetReset = OffsetReset.Earliest });
             await consumer.TopicAsync(topic, limit);

@@ -42,7 +42,8 @@ internal sealed class DeadLetterReplay : IAsyncDisposable
     public DeadLetterReplay(ToolContext context, KafkaAdmin admin, ReplayOptions options, ChangeReport changes)
     {
         (_context, _admin, _options, _changes) = (context, admin, options, changes);
-        ConsumerOptions reading = context.Config(warns: false).Build(ConsumerOptions.FromProperties) with
+        ClientConfig config = context.Config(warns: false).ReadingUncommitted();
+        ConsumerOptions reading = config.Build(ConsumerOptions.FromProperties) with
         {
             EnableAutoCommit = false,
             OffsetReset = Client.Consumer.OffsetReset.Earliest,

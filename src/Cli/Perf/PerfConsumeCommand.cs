@@ -43,7 +43,7 @@ internal sealed class PerfConsumeCommand
     {
         string name = context.Required(_topic);
         long max = context.Value(_records) ?? long.MaxValue;
-        ConsumerOptions options = context.Config().Bind("fetch.max.bytes", _fetchBytes)
+        ConsumerOptions options = context.Config().ReadingUncommitted().Bind("fetch.max.bytes", _fetchBytes)
             .Ignore("in this command", "group.id", "enable.auto.commit", "auto.offset.reset")
             .Build(ConsumerOptions.FromProperties);
         await using KafkaConsumer consumer = KafkaConsumer.Create(options with { OffsetReset = OffsetReset.Earliest });

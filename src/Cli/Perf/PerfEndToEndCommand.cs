@@ -49,7 +49,7 @@ internal sealed class PerfEndToEndCommand
         string name = context.Required(_topic);
         int count = context.Value(_records);
         byte[] value = new byte[Math.Max(context.Value(_size), 0)];
-        await using KafkaConsumer consumer = KafkaConsumer.Create(context.Config(warns: false)
+        await using KafkaConsumer consumer = KafkaConsumer.Create(context.Config(warns: false).ReadingUncommitted()
             .Ignore("in this command", "group.id", "enable.auto.commit").Build(ConsumerOptions.FromProperties));
         TopicView topic = await consumer.TopicAsync(name, cancellation);
         TopicPartition[] partitions = [.. topic.Partitions.Select(one => new TopicPartition(name, one.Index))];

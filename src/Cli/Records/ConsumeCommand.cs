@@ -176,7 +176,7 @@ internal sealed class ConsumeCommand
                 : ["partition.assignment.strategy", "heartbeat.interval.ms", "session.timeout.ms"]);
         }
 
-        return config.Build(ConsumerOptions.FromProperties);
+        return config.Build(ConsumerOptions.FromProperties) with { ResetsKnownGroups = true };
     }
 
     private async Task ReadAsync(

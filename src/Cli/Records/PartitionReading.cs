@@ -32,6 +32,7 @@ internal sealed class PartitionReading(
         {
             using FetchedRecords fetched = await consumer.PollAsync(PollTime, cancellation);
             Print(fetched);
+            consumer.Loop.Finish(); // the close commits what is printed, also after Ctrl+C
             await waits.UpdateAsync(consumer.WaitReason);
             if (fetched.Partitions.Count > 0)
             {

@@ -51,6 +51,13 @@ internal sealed class ClientConfig(ParseResult arguments, Dictionary<string, str
         return this;
     }
 
+    /// <summary>Makes a consumer also read aborted records, unless <c>--command-config</c> says otherwise.</summary>
+    public ClientConfig ReadingUncommitted()
+    {
+        this["isolation.level"] ??= "read_uncommitted";
+        return this;
+    }
+
     /// <summary>Removes keys that the command cannot use, with a warning.</summary>
     public ClientConfig Ignore(string situation, params string[] keys)
     {

@@ -4,19 +4,36 @@ using System.Text;
 namespace KRaftSharp.Client.Hosting;
 
 /// <summary>Counts how often a process has ended during the call for a record of one partition. Thread-safe.</summary>
-/// <remarks>A consumer group does not count deliveries, so a retry that uses up the memory would end its process at
-/// each start, for ever. A queue worker therefore commits before such a call, with metadata that already counts the
+/// <remarks><para>A consumer group does not count deliveries, so a record that uses up the memory would end its process
+/// at each start, permanently. A worker therefore commits before such a call, with metadata that already counts the
 /// call as a crash, and commits again without it when the call has ended. If the call for offset 12 is running for the
 /// second time, the commit of 10 has <c>kraftsharp-crashes-1:10,2,2;</c>. After the committed offset, each pair is a
-/// distance from that offset and a count. The <see cref="FinishedOffsets"/> follow the semicolon.</remarks>
+/// distance from that offset and a count. The <see cref="FinishedOffsets"/> follow the semicolon.</para>
+/// <para>A queue worker does that for each retry. For an ordinary worker that would be too slow, so its commits only
+/// have the list without pairs, which its last commit omits. A next owner that finds the list <i>recovers</i>: it
+/// counts the calls for its first records, and commits after each poll until it has passed the backlog. If it crashes
+/// too, the cause is therefore close to the commit. The pair <c>0,0</c> says so, and more calls are counted then.
+/// </para></remarks>
 internal sealed class CrashCounts
 {
     private const string Prefix = "kraftsharp-crashes-1:";
     private const int MaxCount = 1000;
 
+    // Most crashes have another cause than a record, so few calls are slowed down after the first. The second number
+    // exceeds the records that a worker with default options holds between two polls.
+    private const int WatchedAfterFirstCrash = 100;
+    private const int WatchedAfterLaterCrash = 2000;
+
     private readonly Lock _lock = new();
     private readonly Dictionary<long, int> _crashes = [];
     private readonly HashSet<long> _running = [];
+    private volatile bool _followsCrash;
+    private int _leftToWatch;
+    private long _watchedBelow;
+    private long? _backlogEnd;
+
+    /// <summary>True if the previous owner has crashed, or has passed on the counts of one that did.</summary>
+    public bool FollowsCrash => _followsCrash;
 
     /// <summary>Takes the counts of the previous owner, unless they are invalid or belong to another offset.</summary>
     /// <returns>The commit with the rest of its metadata.</returns>
@@ -37,18 +54,46 @@ internal sealed class CrashCounts
                 {
                     _crashes[commit.Offset + numbers[i]] = (int)Math.Min(numbers[i + 1], MaxCount);
                 }
+
+                _leftToWatch = numbers.Length == 1 ? WatchedAfterFirstCrash : WatchedAfterLaterCrash;
+                _followsCrash = true;
             }
         }
 
         return commit with { Metadata = commit.Metadata[(end + 1)..] };
     }
 
-    /// <summary>Returns the number of crashes that earlier owners have had during a call for this offset.</summary>
-    public int Of(long offset)
+    /// <summary>Notes that an ordinary worker has taken a record, which its previous owner may have been handling.
+    /// </summary>
+    /// <param name="end">The partition's high watermark.</param>
+    public void OnTaken(long offset, long end)
     {
         lock (_lock)
         {
-            return _crashes.GetValueOrDefault(offset);
+            _backlogEnd ??= end;
+            if (offset < _backlogEnd && _leftToWatch > 0)
+            {
+                _leftToWatch--;
+                _watchedBelow = offset + 1;
+            }
+        }
+    }
+
+    /// <summary>Returns true if records that the crashed owner can have run are still ahead of this commit.</summary>
+    public bool IsRecovering(long commit) => commit < _backlogEnd;
+
+    /// <summary>Returns the number of crashes that earlier owners have had during a call for this offset. A crash that
+    /// was not counted for any call counts for each of the first records after it.</summary>
+    public int Of(long offset)
+    {
+        if (!_followsCrash)
+        {
+            return 0;
+        }
+
+        lock (_lock)
+        {
+            return Math.Max(_crashes.GetValueOrDefault(offset), offset < _watchedBelow ? 1 : 0);
         }
     }
 
@@ -69,31 +114,16 @@ internal sealed class CrashCounts
     }
 
     /// <summary>Returns the beginning of a commit's metadata, with the highest counts that fit. It is empty if there
-    /// are none.</summary>
+    /// is nothing to tell.</summary>
     /// <param name="isDrained">True if the worker gives up the partition in order. The calls that it has cancelled are
     /// no crashes.</param>
-    public string Format(long commit, bool isDrained, int maxLength)
+    /// <param name="countsEachCall">False if the next owner must be able to see a crash without any count.</param>
+    public string Format(long commit, bool isDrained, int maxLength, bool countsEachCall = true)
     {
-        Dictionary<long, int> counts;
-        lock (_lock)
-        {
-            if (_crashes.Count == 0 && _running.Count == 0)
-            {
-                return "";
-            }
-
-            counts = new(_crashes);
-            foreach (long offset in isDrained ? [] : _running)
-            {
-                counts[offset] = counts.GetValueOrDefault(offset) + 1;
-            }
-        }
-
         StringBuilder text = new();
         text.Append(CultureInfo.InvariantCulture, $"{Prefix}{commit}");
-        int length = 0;
-        var unfinished = counts.Where(entry => entry.Key >= commit);
-        foreach ((long offset, int count) in unfinished.OrderByDescending(it => it.Value).ThenBy(it => it.Key))
+        int length = isDrained || countsEachCall || text.Length >= maxLength ? 0 : text.Length;
+        foreach ((long offset, int count) in CountsFrom(commit, isDrained))
         {
             text.Append(CultureInfo.InvariantCulture, $",{offset - commit},{count}");
             if (text.Length >= maxLength)
@@ -105,5 +135,25 @@ internal sealed class CrashCounts
         }
 
         return length == 0 ? "" : $"{text.ToString(0, length)};";
+    }
+
+    private IEnumerable<KeyValuePair<long, int>> CountsFrom(long commit, bool isDrained)
+    {
+        Dictionary<long, int> counts;
+        lock (_lock)
+        {
+            counts = _crashes.Where(entry => entry.Value > 0).ToDictionary();
+            foreach (long offset in isDrained ? [] : _running)
+            {
+                counts[offset] = Of(offset) + 1;
+            }
+        }
+
+        if (!isDrained && IsRecovering(commit))
+        {
+            counts.TryAdd(commit, 0);
+        }
+
+        return counts.Where(entry => entry.Key >= commit).OrderByDescending(it => it.Value).ThenBy(it => it.Key);
     }
 }

@@ -13,7 +13,7 @@ internal sealed class Handover
     private long _lastTaken = -1;
     private bool _hasRewound;
 
-    /// <summary>The crashes of earlier owners, and the running calls. Only a queue worker counts them.</summary>
+    /// <summary>The crashes of earlier owners, and the running calls.</summary>
     public CrashCounts Crashes { get; } = new();
 
     /// <param name="epoch">The leader epoch of the fetched anchor: the last finished record, by which

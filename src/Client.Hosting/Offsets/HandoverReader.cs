@@ -1,3 +1,4 @@
+using KRaftSharp.Client.Admin;
 using KRaftSharp.Client.Consumer;
 using Microsoft.Extensions.Logging;
 
@@ -6,7 +7,7 @@ namespace KRaftSharp.Client.Hosting;
 /// <summary>Reads the <see cref="FinishedOffsets"/> of newly assigned partitions, and checks them against the log.
 /// It also passes on their <see cref="CrashCounts"/>.</summary>
 /// <remarks>The lists only save repetitions, so the worker starts without them after an error or a timeout.</remarks>
-internal sealed class HandoverReader(KafkaConsumer source, StartOffsets starts, ILogger logger)
+internal sealed class HandoverReader(KafkaConsumer source, ILogger logger)
 {
     private static readonly TimeSpan TimeLimit = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan PollTime = TimeSpan.FromMilliseconds(200);
@@ -54,7 +55,10 @@ internal sealed class HandoverReader(KafkaConsumer source, StartOffsets starts, 
         }
         catch (KafkaException)
         {
-            return await starts.CommittedAsync(partitions, cancellation); // this needs a new connection
+            // The consumer's own lookup fails if the next rebalance has already begun.
+            await using KafkaAdmin admin = KafkaAdmin.Create(source.Options);
+            string group = source.Options.GroupId!;
+            return await admin.Groups.ListOffsetsAsync(group, partitions, requireStable: false, cancellation);
         }
     }
 

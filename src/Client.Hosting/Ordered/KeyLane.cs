@@ -4,12 +4,17 @@ namespace KRaftSharp.Client.Hosting;
 
 /// <summary>Keeps the records of one key in one partition in order. It holds the record or batch that is being handled,
 /// and in <c>Behind</c> the later records of that key, which wait for it while other keys go ahead. A worker that keeps
-/// the order of the whole partition has one lane for it. <c>Dispatcher</c> runs the lanes.</summary>
+/// the order of the whole partition has one <i>shared</i> lane for it, and a further lane for each key that waits for a
+/// retry. <c>Dispatcher</c> runs the lanes.</summary>
 internal sealed class KeyLane(PendingRecords partition)
 {
+    public const int SharedKey = 0;
+
     public PendingRecords Partition => partition;
 
     public int Key { get; set; }
+
+    public bool IsShared => Key == SharedKey;
 
     public ConsumerRecord[] Records { get; private set; } = [];
 
@@ -31,14 +36,23 @@ internal sealed class KeyLane(PendingRecords partition)
     /// <summary>True once the first unfinished record has failed and waits in its place.</summary>
     public bool IsStuck { get; set; }
 
+    /// <summary>True once the first unfinished record has begun to wait for one of its retry delays.</summary>
+    public bool IsDelayed { get; set; }
+
     /// <summary>The records that are being handled or copied; null during a wait.</summary>
     public IReadOnlyList<ConsumerRecord>? Running { get; set; }
 
     public RetryStage Stage => partition.Stage;
 
+    public CrashCounts Crashes => partition.Handover.Crashes;
+
     public CancellationToken Closed => partition.Closed;
 
     public CancellationToken Aborted => partition.Aborted;
+
+    /// <summary>Returns true if an error comes from the end of the partition's work, and not from a record.</summary>
+    public bool IsInterruptedBy(Exception error) =>
+        Aborted.IsCancellationRequested || (error is OperationCanceledException && Closed.IsCancellationRequested);
 
     /// <summary>Takes the next records from a queue.</summary>
     public void Start(Queue<ConsumerRecord> source, int count, long timestamp)

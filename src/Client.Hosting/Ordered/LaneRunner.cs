@@ -16,8 +16,11 @@ internal abstract class LaneRunner(ServiceState state, WorkerMetrics metrics, Ca
     /// <summary>Null for a handler of single records.</summary>
     public Batching? Batching { get; init; }
 
-    /// <summary>Null unless the runner needs each call to be committed at once, with its crash count.</summary>
-    public virtual PromptCommits? Commits => null;
+    /// <summary>The commits that store the crash counts of calls.</summary>
+    public PromptCommits Commits { get; } = new(TimeProvider.System);
+
+    /// <summary>True if the runner commits around each call, and not only after a crash.</summary>
+    public virtual bool CountsEachCall => false;
 
     /// <summary>False if no record has to wait for an earlier one, not even for one with its key.</summary>
     public virtual bool KeepsOrder => true;
@@ -44,7 +47,7 @@ internal abstract class LaneRunner(ServiceState state, WorkerMetrics metrics, Ca
             }
 
             lane.Running = null;
-            if (!IsInterruption(error, lane))
+            if (!lane.IsInterruptedBy(error))
             {
                 Interlocked.CompareExchange(ref _failure, ExceptionDispatchInfo.Capture(error), null);
                 await _halt.CancelAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -55,9 +58,6 @@ internal abstract class LaneRunner(ServiceState state, WorkerMetrics metrics, Ca
     }
 
     public virtual void Dispose() => _halt.Dispose();
-
-    protected static bool IsInterruption(Exception error, KeyLane lane) => lane.Aborted.IsCancellationRequested
-        || (error is OperationCanceledException && lane.Closed.IsCancellationRequested);
 
     /// <summary>Lets the next records of a lane be committed.</summary>
     protected static void Release(ArraySegment<ConsumerRecord> part, KeyLane lane)

@@ -2,9 +2,9 @@ namespace KRaftSharp.Client.Hosting;
 
 /// <summary>Decides from the results of a service's calls whether a failed record is bad, or has met an outage.
 /// Thread-safe.</summary>
-/// <remarks>If a handler's database is down, every record fails, and moving them all to a retry topic would only
-/// destroy their order. If one record is bad, waiting for it would block its partition. So a record counts as bad if it
-/// fails both before and after another call succeeds. Where no other call runs, the records behind it are tried as
+/// <remarks>If a handler's database is down, every record fails, and their retries would only turn them into dead
+/// letters. If one record is bad, waiting for it would block its partition. So a record counts as bad if it fails both
+/// before and after another call succeeds. Where no other call runs, records of other keys behind it are tried as
 /// witnesses: if offset 7 fails, 8 succeeds and 7 fails again, then 7 is bad. A witness overtakes good records if the
 /// outage ends just before its call, so witnesses are few. Without this proof, a record that fails with a database's
 /// error keeps waiting, and one with any other error waits for at most <paramref name="grace"/>.</remarks>
@@ -41,13 +41,14 @@ internal sealed class OutageJudge(TimeSpan grace, TimeProvider time)
     /// <summary>True while records wait, and several have failed since the last success.</summary>
     public bool IsDown => Volatile.Read(ref _waiting) > 0 && Volatile.Read(ref _row) >= _rowOfOutage;
 
-    public Call Begin()
-    {
-        lock (_lock)
-        {
-            return new(++_sequence, _lastSuccess, time.GetTimestamp());
-        }
-    }
+    /// <summary>Returns true if no other record than this one waits.</summary>
+    public bool WaitsAlone(Suspect suspect) => suspect.IsWaiting && Volatile.Read(ref _waiting) == 1;
+
+    /// <param name="followsFailure">False if the record has not failed before, which spares a look at the clock.
+    /// </param>
+    public Call Begin(bool followsFailure = true) => new(
+        Interlocked.Increment(ref _sequence), Volatile.Read(ref _lastSuccess),
+        followsFailure ? time.GetTimestamp() : 0);
 
     public void Succeed(Call call)
     {
@@ -79,7 +80,8 @@ internal sealed class OutageJudge(TimeSpan grace, TimeProvider time)
                 suspect.Waited += time.GetElapsedTime(timestamp, call.Timestamp);
             }
 
-            suspect.LastFailure = (++_sequence, time.GetTimestamp());
+            long now = Interlocked.Increment(ref _sequence);
+            suspect.LastFailure = (now, time.GetTimestamp());
             suspect.Kind = error.GetBaseException().GetType();
             OutageSign sign = Outages.SignOf(error);
             suspect.IsTransient = sign >= OutageSign.Likely;
@@ -99,7 +101,7 @@ internal sealed class OutageJudge(TimeSpan grace, TimeProvider time)
             {
                 suspect.RowNumber = _rowNumber;
                 _kindsInRow.Add(suspect.Kind);
-                _rowStart = _row++ == 0 ? _sequence : _rowStart;
+                _rowStart = _row++ == 0 ? now : _rowStart;
             }
         }
     }

@@ -30,6 +30,8 @@ internal sealed class PendingRecords : IDisposable
     // The records that have succeeded before their turn, as witnesses (see OutageJudge).
     private readonly HashSet<ConsumerRecord> _handledEarly = [];
     private int _gaps;
+    private int _delayedLanes;
+    private volatile int _lanesBesideShared;
 
     private readonly CancellationTokenSource _closed;
     private readonly CancellationTokenSource _aborted = new();
@@ -69,6 +71,9 @@ internal sealed class PendingRecords : IDisposable
     /// <summary>True while the partition is in the queue of the dispatcher.</summary>
     public bool AwaitsTurn { get; set; }
 
+    /// <summary>The time at which the worker got the partition, in Unix milliseconds on the host's clock.</summary>
+    public long AssignedAtMs { get; init; }
+
     public OffsetAndMetadata? Committed { get; set; }
 
     public Handover Handover { get; } = new();
@@ -100,10 +105,20 @@ internal sealed class PendingRecords : IDisposable
         }
     }
 
+    /// <summary>True while a record waits for a retry delay, and so holds back the commit.</summary>
+    public bool HasDelayedKey => Volatile.Read(ref _delayedLanes) > 0;
+
     private LaneRunner Runner => _dispatcher.Runner;
 
-    public bool IsFull(long maxBytes) =>
-        Volatile.Read(ref _count) >= Math.Max(_options.MaxPendingRecords, _batchSize) || Bytes >= maxBytes;
+    public bool IsFull(long maxBytes)
+    {
+        // A key can wait for its retry for minutes, and only the memory may then keep other keys from being fetched.
+        lock (_lock)
+        {
+            int waiting = HasDelayedKey ? _delayedLanes + _gaps : 0;
+            return _count - waiting >= Math.Max(_options.MaxPendingRecords, _batchSize) || _bytes >= maxBytes;
+        }
+    }
 
     /// <summary>Returns the offsets above a commit that need no further call, or null.</summary>
     public FinishedOffsets? FinishedAbove(long commit)
@@ -170,7 +185,7 @@ internal sealed class PendingRecords : IDisposable
     {
         lock (_lock)
         {
-            if (_lanes.Count == 0 && _backlog.Count < _batchSize)
+            if (!_lanes.ContainsKey(KeyLane.SharedKey) && _backlog.Count < _batchSize)
             {
                 MakeBatchDue();
             }
@@ -205,17 +220,15 @@ internal sealed class PendingRecords : IDisposable
         if (_ready.TryDequeue(out KeyLane? lane, out _))
         {
             _gaps--;
-            return Start(lane, lane.Behind);
+            return Start(lane, lane.Behind, count: 1);
         }
 
         while (_backlog.TryPeek(out ConsumerRecord? record) && (_backlog.Count >= _batchSize || _isBatchDue))
         {
-            int key = KeyOf(record);
+            int key = LaneKeyOf(record);
             if (!_lanes.TryGetValue(key, out lane))
             {
-                _lanes[key] = lane = _spareLanes.TryPop(out KeyLane? spare) ? spare : new(this);
-                lane.Key = key;
-                return Start(lane, _backlog);
+                return Start(AddLane(key), _backlog, Math.Min(_backlog.Count, _batchSize));
             }
 
             if (_hasOneLane || (_gaps >= MaxGaps && !HasStalledLane()))
@@ -242,9 +255,9 @@ internal sealed class PendingRecords : IDisposable
             {
                 _ready.Enqueue(lane, next.Offset);
             }
-            else if (_lanes.Remove(lane.Key) && _spareLanes.Count < _options.MaxConcurrency)
+            else
             {
-                _spareLanes.Push(lane);
+                RemoveLane(lane);
             }
         }
 
@@ -270,7 +283,8 @@ internal sealed class PendingRecords : IDisposable
             ConsumerRecord last = _lastFinished?.Offset > part[^1].Offset ? _lastFinished : part[^1];
             _lastFinished = _count > 0 ? last : null; // an idle partition must not hold on to a record's bytes
             lane.Finished += part.Count;
-            lane.IsStuck = false;
+            _delayedLanes -= lane.IsDelayed ? 1 : 0;
+            (lane.IsStuck, lane.IsDelayed) = (false, false);
             if (_room is not null && !IsFull(_roomBytes))
             {
                 _room.SetResult();
@@ -289,6 +303,52 @@ internal sealed class PendingRecords : IDisposable
         }
     }
 
+    /// <summary>Notes that a lane's record waits for a retry delay.</summary>
+    public void BeginDelay(KeyLane lane)
+    {
+        lock (_lock)
+        {
+            _delayedLanes += lane.IsDelayed ? 0 : 1;
+            (lane.IsStuck, lane.IsDelayed) = (true, true);
+        }
+    }
+
+    /// <summary>Returns true if a record of the shared lane must follow an earlier one that has left that lane.
+    /// </summary>
+    public bool HasOwnLane(KeyLane from, ConsumerRecord record)
+    {
+        if (_lanesBesideShared == 0 || !from.IsShared)
+        {
+            return false;
+        }
+
+        lock (_lock)
+        {
+            return _lanes.ContainsKey(KeyOf(record));
+        }
+    }
+
+    /// <summary>Moves the next record of the shared lane to the lane of its key, so that it blocks no other key.
+    /// </summary>
+    public void MoveToOwnLane(KeyLane shared, ConsumerRecord record)
+    {
+        lock (_lock)
+        {
+            int key = KeyOf(record);
+            if (!_lanes.TryGetValue(key, out KeyLane? own))
+            {
+                own = AddLane(key);
+                _ready.Enqueue(own, record.Offset);
+            }
+
+            own.Behind.Enqueue(record);
+            _gaps++;
+            shared.Finished++;
+            (shared.IsStuck, shared.Running) = (false, null);
+            _dispatcher.Offer(this);
+        }
+    }
+
     /// <summary>Notes that one of the <see cref="Following"/> records has succeeded before its turn.</summary>
     public void MarkHandled(ConsumerRecord witness)
     {
@@ -299,14 +359,35 @@ internal sealed class PendingRecords : IDisposable
         }
     }
 
-    /// <summary>Returns the next records that cannot start before a lane's first unfinished one has ended.</summary>
-    public ConsumerRecord[] Following(KeyLane lane, int count, Func<ConsumerRecord, bool> isWanted)
+    /// <summary>Returns the next records that cannot start before a lane's first unfinished one has ended, and that
+    /// may be tried ahead of it. None of them has the key of an earlier record that is left out.</summary>
+    /// <param name="mayStart">Returns false for a record that must wait for its turn.</param>
+    /// <param name="mayRepeatKeys">True to include records with the key of the first one, or of each other.</param>
+    public ConsumerRecord[] Following(KeyLane lane, int count, Func<ConsumerRecord, bool> mayStart, bool mayRepeatKeys)
     {
         lock (_lock)
         {
+            HashSet<int> blocked = mayRepeatKeys ? [] : [KeyOf(lane.Records[lane.Finished])];
             IEnumerable<ConsumerRecord> following = lane.Records.Skip(lane.Finished + 1).Concat(lane.Behind)
-                .Concat(_backlog.Where(record => KeyOf(record) == lane.Key));
-            return [.. following.Where(isWanted).Take(count)];
+                .Concat(_backlog.Where(record => LaneKeyOf(record) == lane.Key));
+            return [.. following.Where(IsFree).Take(count)];
+
+            bool IsFree(ConsumerRecord record)
+            {
+                int key = KeyOf(record);
+                if (_handledEarly.Contains(record) || blocked.Contains(key) || HasOwnLane(lane, record))
+                {
+                    return false;
+                }
+
+                bool starts = mayStart(record);
+                if (!starts || !mayRepeatKeys)
+                {
+                    blocked.Add(key);
+                }
+
+                return starts;
+            }
         }
     }
 
@@ -319,14 +400,32 @@ internal sealed class PendingRecords : IDisposable
 
     // True if records wait behind one that keeps failing or whose call hangs. Their key may never catch up, so the
     // limit MaxGaps must not stop the other keys then.
-    private bool HasStalledLane() => _lanes.Values.Any(lane => lane.Behind.Count > 0
+    private bool HasStalledLane() => HasDelayedKey || _lanes.Values.Any(lane => lane.Behind.Count > 0
         && (lane.IsStuck || _dispatcher.Time.GetElapsedTime(lane.StartedAt) > _options.DrainTimeout));
 
-    private KeyLane Start(KeyLane lane, Queue<ConsumerRecord> source)
+    private KeyLane Start(KeyLane lane, Queue<ConsumerRecord> source, int count)
     {
-        lane.Start(source, Math.Min(source.Count, _batchSize), _dispatcher.Time.GetTimestamp());
+        lane.Start(source, count, _dispatcher.Time.GetTimestamp());
         _busyLanes++;
         return lane;
+    }
+
+    private KeyLane AddLane(int key)
+    {
+        KeyLane lane = _lanes[key] = _spareLanes.TryPop(out KeyLane? spare) ? spare : new(this);
+        lane.Key = key;
+        _lanesBesideShared += lane.IsShared ? 0 : 1;
+        return lane;
+    }
+
+    private void RemoveLane(KeyLane lane)
+    {
+        _lanes.Remove(lane.Key);
+        _lanesBesideShared -= lane.IsShared ? 0 : 1;
+        if (_spareLanes.Count < _options.MaxConcurrency)
+        {
+            _spareLanes.Push(lane);
+        }
     }
 
     private void MakeBatchDue()
@@ -338,23 +437,20 @@ internal sealed class PendingRecords : IDisposable
         }
     }
 
-    // Returns the number of the record's lane, which is a hash of its key. A collision only makes two keys wait for
-    // each other.
+    private int LaneKeyOf(ConsumerRecord record) => _hasOneLane ? KeyLane.SharedKey : KeyOf(record);
+
+    // Returns a hash of the record's key, which is odd and so never that of the shared lane. A collision only makes two
+    // keys wait for each other.
     private int KeyOf(ConsumerRecord record)
     {
-        if (_hasOneLane)
-        {
-            return 0;
-        }
-
         if (record.Key is not { } key || !Runner.KeepsOrder)
         {
-            return record.Offset.GetHashCode();
+            return (record.Offset.GetHashCode() << 1) | 1;
         }
 
         HashCode hash = default;
         hash.AddBytes(key.Span);
-        return hash.ToHashCode();
+        return hash.ToHashCode() | 1;
     }
 
     private void LogAbandoned(bool isLost)

@@ -3,8 +3,8 @@ using System.Diagnostics.CodeAnalysis;
 namespace KRaftSharp.Client.Hosting;
 
 /// <summary>Lets running calls ask the poll loop for a commit now, and wait for it. Thread-safe.</summary>
-/// <remarks>Only the poll loop may use the consumer, and by itself it commits once a second. But the crash count of a
-/// retry must be stored before its call begins. All requests that arrive during one commit share the next one.
+/// <remarks>Only the poll loop may use the consumer, and by itself it commits at an interval. But the crash count of a
+/// record must be stored before its call begins. All requests that arrive during one commit share the next one.
 /// </remarks>
 [SuppressMessage("Design", "CA1001", Justification = "The source has no timer, and abandoned calls still use it.")]
 internal sealed class PromptCommits(TimeProvider time)

@@ -7,10 +7,13 @@ namespace KRaftSharp.Client.Hosting;
 /// <summary>The poll loop of a resilient service: hands out records, pauses full partitions and commits.</summary>
 /// <remarks>It continues to poll while handlers are slow or paused, so the member stays in its group.</remarks>
 internal sealed class RecordPump(
-    KafkaConsumer source, RetryTopics topics, StartOffsets starts, LaneRunner runner, TimeSpan retryPause,
-    TimeProvider time, ServiceState state) : IRebalanceListener
+    KafkaConsumer source, RetryTopics topics, LaneRunner runner, TimeSpan retryPause, TimeProvider time,
+    ServiceState state) : IRebalanceListener
 {
     private static readonly TimeSpan StepTime = TimeSpan.FromMilliseconds(200);
+
+    // Suspects of a crash wait for a commit, so a failed one is repeated soon even if the interval is long.
+    private static readonly TimeSpan AfterFailedCommit = TimeSpan.FromSeconds(5);
 
     // A retry is fetched this long before it is due.
     private static readonly TimeSpan FetchLead = TimeSpan.FromSeconds(1);
@@ -23,9 +26,13 @@ internal sealed class RecordPump(
     // The partitions that were assigned or fetched from since their last commit, or that had unfinished records then.
     // A batch worker commits after each step, and looks only at these between the commits of the interval.
     private readonly HashSet<TopicPartition> _moved = [];
+
+    // The partitions for which this owner has not committed yet. Its first commit comes before its first call, so that
+    // a crash is noticed (see CrashCounts), and so that a new group's start is stored.
+    private readonly HashSet<TopicPartition> _unclaimed = [];
     private readonly Stopwatch _sinceCommit = Stopwatch.StartNew();
     private readonly Dispatcher _dispatcher = new(runner, topics.Options.MaxConcurrency, TimeProvider.System);
-    private readonly HandoverReader _handovers = new(source, starts, state.Logger);
+    private readonly HandoverReader _handovers = new(source, state.Logger);
     private long _heldBytes;
     private bool _hasCommitFailed;
 
@@ -34,7 +41,10 @@ internal sealed class RecordPump(
 
     private PendingLimit Limit => new(topics.Options.MaxPendingBytes, _partitions.Count);
 
-    private bool IsCommitRequested => runner.Commits?.Requested.IsCancellationRequested == true && !_hasCommitFailed;
+    private bool IsCommitRequested => runner.Commits.Requested.IsCancellationRequested && !_hasCommitFailed;
+
+    private bool CommitsAtEachStep => !_hasCommitFailed && (runner.Batching is not null
+        || _active.Values.Any(static it => it.Handover.Crashes.IsRecovering(it.Committed?.Offset ?? 0)));
 
     public async Task StepAsync(CancellationToken stopping)
     {
@@ -42,10 +52,9 @@ internal sealed class RecordPump(
 
         // A request for a commit ends the waits of this step. If one is there already, the step still polls without
         // waiting, because a steady flow of requests would otherwise keep the member from polling at all.
-        CancellationToken request = runner.Commits?.Requested ?? default;
-        using CancellationTokenSource? interruption = request is { CanBeCanceled: true, IsCancellationRequested: false }
-            ? CancellationTokenSource.CreateLinkedTokenSource(stopping, request)
-            : null;
+        CancellationToken request = runner.Commits.Requested;
+        using CancellationTokenSource? interruption =
+            request.IsCancellationRequested ? null : CancellationTokenSource.CreateLinkedTokenSource(stopping, request);
         TimeSpan wait = interruption is null && IsCommitRequested ? TimeSpan.Zero : StepTime;
         await PauseFullPartitionsAsync(wait, interruption?.Token ?? stopping);
         try
@@ -68,41 +77,32 @@ internal sealed class RecordPump(
             }
         }
 
+        if (_unclaimed.Count > 0 && source.PositionsOf(_unclaimed) is { Count: > 0 } firstPositions)
+        {
+            _unclaimed.ExceptWith(firstPositions.Keys);
+            await CommitAsync(firstPositions, drained: [], isWhole: false, stopping);
+        }
+
         foreach (PendingRecords pending in _active.Values)
         {
             pending.Dispatch();
         }
 
-        if (_sinceCommit.Elapsed >= topics.Options.Consumer.AutoCommitInterval)
-        {
-            await CommitAllAsync(drained: [], stopping);
-        }
-        else if (runner.Batching is not null && !_hasCommitFailed)
-        {
-            await CommitAsync(source.PositionsOf(_moved), drained: [], stopping);
-        }
-        else if (IsCommitRequested)
-        {
-            TopicPartition[] requested = runner.Commits!.Begin();
-            await CommitAsync(source.PositionsOf(requested.Where(_partitions.ContainsKey)), drained: [], stopping);
-        }
+        await CommitWhenDueAsync(stopping);
     }
 
     public async ValueTask OnAssignedAsync(KafkaConsumer consumer, IReadOnlyList<TopicPartition> partitions)
     {
         foreach (TopicPartition partition in partitions)
         {
-            _partitions[partition] = new PendingRecords(_dispatcher, topics.Stages[partition.Topic], topics.Options);
+            _partitions[partition] = new PendingRecords(_dispatcher, topics.Stages[partition.Topic], topics.Options)
+            {
+                AssignedAtMs = time.GetUtcNow().ToUnixTimeMilliseconds(),
+            };
+            _unclaimed.Add(partition);
             _active.Remove(partition);
             _moved.Add(partition);
             source.Resume(partition);
-        }
-
-        await state.RepeatAsync(
-            "find its first offsets", () => starts.SeekAsync(partitions, runner.Halted), runner.Halted);
-        if (starts.Uncommitted().Count > 0)
-        {
-            await CommitAllAsync(drained: [], runner.Halted);
         }
 
         await _handovers.ReadAsync(partitions.ToDictionary(it => it, it => _partitions[it].Handover), runner.Halted);
@@ -127,6 +127,7 @@ internal sealed class RecordPump(
             _partitions.Remove(partition, out PendingRecords? pending);
             _active.Remove(partition);
             _moved.Remove(partition);
+            _unclaimed.Remove(partition);
             pending?.Dispose();
         }
     }
@@ -158,6 +159,11 @@ internal sealed class RecordPump(
         if (!Limit.Accepts(_heldBytes, pending.Bytes))
         {
             return false;
+        }
+
+        if (pending.Handover.Crashes.FollowsCrash && !runner.CountsEachCall)
+        {
+            pending.Handover.Crashes.OnTaken(record.Offset, source.HighWatermark(record.TopicPartition) ?? 0);
         }
 
         pending.Handover.MarkTaken(record);
@@ -199,7 +205,7 @@ internal sealed class RecordPump(
     private Dictionary<TopicPartition, OffsetAndMetadata> OffsetsToCommit(
         IReadOnlyDictionary<TopicPartition, OffsetAndMetadata> positions, HashSet<TopicPartition> drained)
     {
-        Dictionary<TopicPartition, OffsetAndMetadata> offsets = starts.Uncommitted();
+        Dictionary<TopicPartition, OffsetAndMetadata> offsets = [];
         foreach ((TopicPartition partition, OffsetAndMetadata position) in positions)
         {
             PendingRecords pending = _partitions[partition];
@@ -222,20 +228,39 @@ internal sealed class RecordPump(
 
     private string MetadataFor(PendingRecords pending, long commit, bool isDrained)
     {
-        string crashes = pending.Handover.Crashes.Format(commit, isDrained, _maxMetadataLength);
-        FinishedOffsets? finished = isDrained || runner.Commits is not null ? pending.FinishedAbove(commit) : null;
+        // The list of finished records takes time to make, so it is left out while the next commit will pass them.
+        CrashCounts counts = pending.Handover.Crashes;
+        string crashes = counts.Format(commit, isDrained, _maxMetadataLength, runner.CountsEachCall);
+        bool listsFinished = isDrained || runner.CountsEachCall || pending.HasDelayedKey || counts.IsRecovering(commit);
+        FinishedOffsets? finished = listsFinished ? pending.FinishedAbove(commit) : null;
         return crashes + pending.Handover.MetadataFor(commit, finished, _maxMetadataLength - crashes.Length);
+    }
+
+    private async Task CommitWhenDueAsync(CancellationToken stopping)
+    {
+        if (_sinceCommit.Elapsed >= topics.Options.Consumer.AutoCommitInterval
+            || (_hasCommitFailed && _sinceCommit.Elapsed >= AfterFailedCommit))
+        {
+            await CommitAllAsync(drained: [], stopping);
+        }
+        else if (CommitsAtEachStep || IsCommitRequested)
+        {
+            IEnumerable<TopicPartition> requested = runner.Commits.Begin();
+            var positions = source.PositionsOf(CommitsAtEachStep ? requested.Concat(_moved) : requested);
+            await CommitAsync(positions, drained: [], isWhole: true, stopping);
+        }
     }
 
     private async Task CommitAllAsync(HashSet<TopicPartition> drained, CancellationToken cancellation)
     {
-        runner.Commits?.Begin();
-        await CommitAsync(source.Positions(), drained, cancellation);
+        runner.Commits.Begin();
+        await CommitAsync(source.Positions(), drained, isWhole: true, cancellation);
         _sinceCommit.Restart();
     }
 
+    /// <param name="isWhole">True if the positions include those of all requests and of all failed commits.</param>
     private async Task CommitAsync(
-        IReadOnlyDictionary<TopicPartition, OffsetAndMetadata> positions, HashSet<TopicPartition> drained,
+        IReadOnlyDictionary<TopicPartition, OffsetAndMetadata> positions, HashSet<TopicPartition> drained, bool isWhole,
         CancellationToken cancellation)
     {
         Dictionary<TopicPartition, OffsetAndMetadata> offsets = OffsetsToCommit(positions, drained);
@@ -249,27 +274,30 @@ internal sealed class RecordPump(
         try
         {
             await source.CommitAsync(offsets, cancellation);
-            starts.MarkCommitted();
             foreach (TopicPartition partition in offsets.Keys.Where(_partitions.ContainsKey))
             {
                 _partitions[partition].Committed = offsets[partition];
             }
 
-            _hasCommitFailed = false;
-            runner.Commits?.OnCommitted();
-            state.EndWait(this);
+            if (isWhole)
+            {
+                _hasCommitFailed = false;
+                runner.Commits.OnCommitted();
+                state.EndWait(this);
+            }
         }
         catch (KafkaException error) when (
             error.Code is ErrorCode.OffsetMetadataTooLarge or ErrorCode.InvalidCommitOffsetSize
             && offsets.Values.Max(offset => offset.Metadata.Length) is > 0 and int longest)
         {
             _maxMetadataLength = longest / 2;
-            await CommitAsync(positions, drained, cancellation);
+            await CommitAsync(positions, drained, isWhole, cancellation);
         }
         catch (KafkaException error) when (
-            error.Code == ErrorCode.RebalanceInProgress && runner.Commits is not null && drained.Count == 0)
+            error.Code is ErrorCode.RebalanceInProgress or ErrorCode.IllegalGeneration && drained.Count == 0)
         {
-            // A runner that commits for each call meets every rebalance. The next commit after it stores everything.
+            // A worker keeps its partitions during a rebalance, so its commits meet many of them. The next commit
+            // stores everything.
             _hasCommitFailed = true;
         }
         catch (KafkaException error)

@@ -6,15 +6,16 @@ using Microsoft.Extensions.Logging;
 namespace KRaftSharp.Client.Hosting;
 
 /// <summary>Makes the attempts for each record and applies the action after an error. Thread-safe.</summary>
-/// <remarks>A record holds one of the concurrency slots of the <c>CallGate</c> only while the application's code runs,
-/// never while it waits or is copied to another topic. <c>OutageJudge</c> explains suspects and witnesses.</remarks>
+/// <remarks><c>HandlerCalls</c> makes the single calls. <c>OutageJudge</c> explains suspects and witnesses.</remarks>
 internal sealed class RecordRunner : LaneRunner
 {
     private readonly RecordRunnerServices _services;
     private readonly TimeSpan _retryPause;
     private readonly OutageJudge _judge;
-    private readonly CallGate _gate;
-    private readonly CallWatch _watch;
+    private readonly HandlerCalls _calls;
+
+    // The time after which a record that waits for proof would have become a dead letter by its retry delays.
+    private readonly TimeSpan _longestRetry;
 
     // The table is weak, so an entry vanishes with its record, and needs no cleanup when the partition is revoked.
     private readonly ConditionalWeakTable<ConsumerRecord, Suspect> _suspects = [];
@@ -25,12 +26,10 @@ internal sealed class RecordRunner : LaneRunner
         : base(services.State, new(options.Consumer, options.Consumer.GroupId), stopping)
     {
         (_services, _retryPause) = (services, retryPause);
+        _longestRetry = options.RetryDelays.Aggregate(options.OutageGracePeriod, (sum, delay) => sum + delay);
         _judge = new(options.OutageGracePeriod, services.Time);
-        _gate = new(options.MaxConcurrency, _judge, retryPause, services.Time, Logger);
-
-        // The watch uses the system's clock, so that a test which advances the host's clock does not make a call look
-        // slow.
-        _watch = new(options.Consumer.MaxPollInterval, TimeProvider.System, services.State);
+        CallGate gate = new(options.MaxConcurrency, _judge, retryPause, services.Time, Logger);
+        _calls = new(options, services, _judge, gate, Commits, Metrics);
     }
 
     private ILogger Logger => State.Logger;
@@ -38,15 +37,21 @@ internal sealed class RecordRunner : LaneRunner
     public override void Dispose()
     {
         base.Dispose();
-        _gate.Dispose();
-        _watch.Dispose();
+        _calls.Dispose();
     }
 
     protected override ValueTask FinishAsync(KeyLane lane) =>
         lane.Records.Length == 1 ? FinishAsync(lane.Records, lane) : FinishBatchAsync(lane.Records, lane);
 
-    private bool IsHandled(ConsumerRecord record) =>
-        _suspects.TryGetValue(record, out Suspect? suspect) && suspect.IsHandled;
+    private static bool HaveOneKey(ConsumerRecord one, ConsumerRecord other) =>
+        one.Key is { } key && other.Key is { } otherKey && key.Span.SequenceEqual(otherKey.Span);
+
+    private Suspect? SuspectOf(ConsumerRecord record) => _suspects.TryGetValue(record, out Suspect? it) ? it : null;
+
+    /// <summary>Returns true if a record must not be called in a batch or as a witness.</summary>
+    private bool NeedsOwnTurn(ConsumerRecord record, KeyLane lane) =>
+        SuspectOf(record) is { IsHandled: true } or { Next: not null } or { OvertakenAfter: not null }
+        || HandlerCalls.IsSuspectOfCrash(record, lane) || lane.Partition.HasOwnLane(lane, record);
 
     private async ValueTask FinishBatchAsync(ConsumerRecord[] records, KeyLane lane)
     {
@@ -58,9 +63,9 @@ internal sealed class RecordRunner : LaneRunner
             {
                 await FinishAsync([record], lane);
             }
-            else if (part.FirstOrDefault(IsHandled) is { } witness)
+            else if (part.FirstOrDefault(record => NeedsOwnTurn(record, lane)) is { } single)
             {
-                parts.InsertRange(0, Batching.Split(part, witness));
+                parts.InsertRange(0, Batching.Split(part, single));
             }
             else if (await TryHandleBatchAsync(part, lane) is { } error)
             {
@@ -70,6 +75,7 @@ internal sealed class RecordRunner : LaneRunner
                     ServiceLogMessages.BatchFailed(Logger, part.Count, part[0].TopicPartition, part[0].Offset, error);
                 }
 
+                await _calls.WaitAsync(lane, RetryAfterException.DelayIn(error));
                 parts.InsertRange(0, Batching.Split(part, error, isWhole));
             }
             else
@@ -83,147 +89,127 @@ internal sealed class RecordRunner : LaneRunner
     private async ValueTask FinishAsync(ConsumerRecord[] alone, KeyLane lane)
     {
         ConsumerRecord record = alone[0];
-        bool hasFailed = false;
+        if (lane.Partition.HasOwnLane(lane, record))
+        {
+            lane.Partition.MoveToOwnLane(lane, record);
+            return;
+        }
+
+        Suspect? known = SuspectOf(record);
+        NextAttempt? next = known is { IsHandled: true } ? null : known?.Next ?? FirstAttemptOf(record, lane);
+        if (next is { } first && (known?.OvertakenAfter ?? BlameForCrashes(record, lane)) is { } verdict)
+        {
+            next = await MoveAsync(record, lane.Stage.DeadLetters, new(verdict, first.Number), lane);
+        }
 
         // Not null while this record has paused the worker. Only this record is then retried, to see whether the
         // dependency is back, and all other records wait for it.
         TaskCompletionSource? pause = null;
-        RetryStage stage = lane.Stage;
-        TimeSpan delay = stage.RemainingDelay(record, _services.Time);
+        bool hasFailed = known is not null;
         try
         {
-            for (int attempt = stage.EarlierAttempts(record) + 1; !IsHandled(record);)
+            while (next is { } attempt && !(attempt.BlocksOnlyItsKey && lane.IsShared))
             {
-                await EnterAsync(alone, lane, delay, pause, hasTurn: pause is not null);
-                Failure? failure;
+                await WaitForAsync(attempt, lane);
+                await _calls.Gate.EnterAsync(pause, hasTurn: pause is not null, lane.Closed);
+                RecordFailure? failure;
                 try
                 {
-                    failure = await TryHandleAsync(record, attempt, lane);
+                    failure = await _calls.TryHandleAsync(alone, attempt.Number, hasFailed, lane);
                     hasFailed |= failure is not null;
-                    Report(record, lane, attempt, failure, isPaused: pause is not null);
+                    Report(record, lane, attempt.Number, failure, isPaused: pause is not null);
                     if (failure?.Action == RecordErrorAction.Pause)
                     {
-                        _gate.BeginPause(ref pause);
-                        delay = _retryPause;
+                        _calls.Gate.BeginPause(ref pause);
+                        TimeSpan delay = RetryAfterException.Extend(_retryPause, failure.Error);
+                        next = new(attempt.Number, attempt.Stage, delay);
                         continue;
                     }
                 }
                 finally
                 {
-                    _gate.Leave();
+                    _calls.Gate.Leave();
                 }
 
-                _gate.EndPause(ref pause);
-                if (failure is null or { Action: RecordErrorAction.Skip })
-                {
-                    break;
-                }
-
-                lane.Partition.StepAside(lane);
-                if (failure.Action == RecordErrorAction.WaitOrRetryLater
-                    && await JudgeAsync(record, lane, failure) is { } wait)
-                {
-                    delay = wait;
-                    continue;
-                }
-
-                EndWait(record);
-                if (await ApplyAsync(record, stage, failure, attempt++, lane.Aborted) is not { } next)
-                {
-                    break;
-                }
-
-                (stage, delay) = next;
+                _calls.Gate.EndPause(ref pause);
+                next = failure is null ? null : await ApplyAsync(record, lane, failure, attempt);
             }
         }
         finally
         {
-            _gate.EndPause(ref pause);
+            _calls.Gate.EndPause(ref pause);
             if (hasFailed)
             {
-                EndWait(record);
-                _services.State.EndWait(record);
+                EndOutageWait(record);
+                State.EndWait(record);
             }
         }
 
-        Release(alone, lane);
+        LeaveLane(alone, lane, next);
     }
 
-    /// <summary>Waits for the delay, and then until the <c>CallGate</c> lets the call start.</summary>
-    private async ValueTask EnterAsync(
-        IReadOnlyList<ConsumerRecord> records, KeyLane lane, TimeSpan delay = default,
-        TaskCompletionSource? pause = null, bool hasTurn = false)
+    /// <param name="next">Null if the record is finished. Otherwise it continues in the lane of its key.</param>
+    private void LeaveLane(ConsumerRecord[] alone, KeyLane lane, NextAttempt? next)
     {
-        lane.Running = null;
-        if (delay > TimeSpan.Zero)
+        if (next is null)
         {
-            lane.Partition.StepAside(lane);
-            await Task.Delay(delay, _services.Time, lane.Closed);
+            Release(alone, lane);
+            return;
         }
 
-        await _gate.EnterAsync(pause, hasTurn, lane.Closed);
-        if (lane.Closed.IsCancellationRequested)
+        _suspects.GetOrCreateValue(alone[0]).Next = next;
+        lane.Partition.MoveToOwnLane(lane, alone[0]);
+    }
+
+    private NextAttempt FirstAttemptOf(ConsumerRecord record, KeyLane lane)
+    {
+        RetryStage stage = lane.Stage;
+        TimeSpan delay = stage.RemainingDelay(record, _services.Time);
+        TimeSpan least = stage.RemainingLeastDelay(record, _services.Time);
+        bool isExtended = least > TimeSpan.Zero && least > delay;
+        return new(stage.EarlierAttempts(record) + 1, stage, isExtended ? least : delay, isExtended);
+    }
+
+    /// <returns>Null if the record may be called.</returns>
+    private Exception? BlameForCrashes(ConsumerRecord record, KeyLane lane)
+    {
+        int crashes = lane.Crashes.Of(record.Offset);
+        Exception? verdict = CrashRule.Default.FindVerdict(crashes);
+        if (verdict is null && CrashRule.Default.IsSuspect(crashes))
         {
-            _gate.Leave();
-            throw new OperationCanceledException(lane.Closed);
+            ServiceLogMessages.RunsAlone(Logger, record.TopicPartition, record.Offset, crashes);
         }
 
-        lane.Running = records;
+        return verdict;
+    }
+
+    private ValueTask WaitForAsync(NextAttempt attempt, KeyLane lane)
+    {
+        if (attempt.BlocksOnlyItsKey)
+        {
+            lane.Partition.BeginDelay(lane);
+        }
+
+        return _calls.WaitAsync(lane, attempt.Delay);
     }
 
     /// <returns>Null if the batch is handled.</returns>
     private async Task<Exception?> TryHandleBatchAsync(ArraySegment<ConsumerRecord> batch, KeyLane lane)
     {
-        await EnterAsync(batch, lane);
-        using CallWatch.Entry watched = _watch.Begin(batch[0]);
+        await _calls.Gate.EnterAsync(ownPause: null, hasTurn: false, lane.Closed);
         try
         {
-            OutageJudge.Call call = _judge.Begin();
-            await Batching!.Handle(batch, lane.Aborted);
-            Succeed(call, watched, batch.Count);
-            return null;
-        }
-        catch (Exception error) when (!IsInterruption(error, lane))
-        {
-            Metrics.RecordCall(watched, error);
-            return error;
+            return await _calls.TryHandleAsync(batch, Batching!, lane);
         }
         finally
         {
-            _gate.Leave();
+            _calls.Gate.Leave();
         }
-    }
-
-    /// <returns>Null if the record is handled.</returns>
-    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    private async ValueTask<Failure?> TryHandleAsync(ConsumerRecord record, int attempt, KeyLane lane)
-    {
-        record = lane.Stage.WithOriginalTime(record);
-        using CallWatch.Entry watched = _watch.Begin(record);
-        OutageJudge.Call call = _judge.Begin();
-        try
-        {
-            await _services.Handle(record, lane.Aborted);
-            Succeed(call, watched, records: 1);
-            return null;
-        }
-        catch (Exception error) when (!lane.Aborted.IsCancellationRequested)
-        {
-            Metrics.RecordCall(watched, error);
-            return new(error, await _services.OnError(record, error, attempt, lane.Aborted), call);
-        }
-    }
-
-    private void Succeed(OutageJudge.Call call, CallWatch.Entry watched, int records)
-    {
-        _judge.Succeed(call);
-        Metrics.RecordCall(watched);
-        Metrics.Count(WorkerMetrics.Handled, watched.Record!, records);
     }
 
     /// <summary>Logs and counts a failure whose action does not move the record to another topic. For the action Stop,
     /// it throws the handler's exception.</summary>
-    private void Report(ConsumerRecord record, KeyLane lane, int attempt, Failure? failure, bool isPaused)
+    private void Report(ConsumerRecord record, KeyLane lane, int attempt, RecordFailure? failure, bool isPaused)
     {
         if (failure is not var (error, action, _) || failure.CanMove)
         {
@@ -250,8 +236,73 @@ internal sealed class RecordRunner : LaneRunner
         }
     }
 
+    /// <returns>The next attempt; null if the record is skipped, or has moved to another topic.</returns>
+    private async Task<NextAttempt?> ApplyAsync(
+        ConsumerRecord record, KeyLane lane, RecordFailure failure, NextAttempt failed)
+    {
+        if (failure.Action == RecordErrorAction.Skip)
+        {
+            return null;
+        }
+
+        lane.Partition.StepAside(lane);
+        (int attempt, RetryStage stage, Exception error) = (failed.Number, failed.Stage, failure.Error);
+        if (failure.Action == RecordErrorAction.WaitOrRetryLater && await JudgeAsync(record, lane, failure) is { } wait)
+        {
+            return SuspectOf(record)!.OvertakenAfter is null
+                ? new(attempt, stage, RetryAfterException.Extend(wait, error))
+                : await MoveAsync(record, stage.DeadLetters, new(error, attempt), lane);
+        }
+
+        EndOutageWait(record);
+        if (!failure.CanMove)
+        {
+            return new(attempt + 1, stage, RetryAfterException.Extend(_retryPause, error));
+        }
+
+        // A record that has come to a retry topic has lost its place among the records of its key already.
+        if (!failure.KeepsOrder || record.Key is null || lane.Stage.Delay is not null || stage.Following is null)
+        {
+            string topic = failure.Action == RecordErrorAction.DeadLetter ? stage.DeadLetters : stage.Next;
+            return await MoveAsync(record, topic, new(error, attempt), lane);
+        }
+
+        NextAttempt next = InPlace(record, stage.Following, new(error, attempt));
+        ServiceLogMessages.RetriedInOrder(Logger, record.TopicPartition, record.Offset, attempt, next.Delay, error);
+        return next;
+    }
+
+    /// <returns>Null if the record has moved. If it is too large for a retry topic, its next attempt.</returns>
+    private async Task<NextAttempt?> MoveAsync(ConsumerRecord record, string topic, FailureNote note, KeyLane lane)
+    {
+        lane.Running = [record];
+        if (await _services.Move(record, topic, note, lane.Aborted) is { } skipped)
+        {
+            return InPlace(record, skipped, note);
+        }
+
+        Metrics.Count(topic == lane.Stage.DeadLetters ? WorkerMetrics.DeadLetter : WorkerMetrics.RetriedLater, record);
+        return null;
+    }
+
+    /// <summary>Returns the attempt of a record that waits for the delay of a retry topic without going there.
+    /// </summary>
+    private NextAttempt InPlace(ConsumerRecord record, RetryStage stage, FailureNote note)
+    {
+        Metrics.Count(WorkerMetrics.RetriedInPlace, record);
+
+        // Single failures are normal, so the health check reports only a record whose retry has failed too.
+        if (note.Attempts > 1)
+        {
+            State.BeginWait(record, record, note.Error);
+        }
+
+        TimeSpan delay = RetryAfterException.Extend(stage.Delay!.Value, note.Error);
+        return new(note.Attempts + 1, stage, delay, BlocksOnlyItsKey: true);
+    }
+
     /// <returns>The delay of the next attempt, or null if the record counts as bad.</returns>
-    private async Task<TimeSpan?> JudgeAsync(ConsumerRecord record, KeyLane lane, Failure failure)
+    private async Task<TimeSpan?> JudgeAsync(ConsumerRecord record, KeyLane lane, RecordFailure failure)
     {
         Suspect suspect = _suspects.GetOrCreateValue(record);
         bool isRetry = lane.Stage.Delay is not null;
@@ -261,19 +312,18 @@ internal sealed class RecordRunner : LaneRunner
         {
             // This record is known to be bad, so its failure is no sign of an outage. But while other records show an
             // outage, it waits too, so that the outage does not use up its retries.
-            EndWait(record);
+            EndOutageWait(record);
             return _judge.IsDown ? Wait() : null;
         }
 
         _judge.Fail(suspect, failure.Call, failure.Error);
 
         // No witnesses are tried in a retry topic, because the records behind this one may not be due yet.
-        if (!isRetry && await TryWitnessesAsync(suspect, lane))
+        if (!isRetry && await TryWitnessesAsync(record, failure.Error, lane))
         {
             return TimeSpan.Zero;
         }
 
-        lane.Running = [record];
         suspect.IsBlamed = _judge.Blames(suspect);
         if (suspect.IsBlamed)
         {
@@ -294,29 +344,45 @@ internal sealed class RecordRunner : LaneRunner
         }
     }
 
-    /// <returns>True if a record behind the suspect has succeeded.</returns>
-    private async Task<bool> TryWitnessesAsync(Suspect suspect, KeyLane lane)
+    /// <summary>Returns up to <paramref name="count"/> records that may be tried ahead of a suspect.</summary>
+    /// <remarks>Records of its own key must not succeed before it. But if no others exist, a bad record would wait for
+    /// proof permanently. So they are tried once it has waited for as long as all its retries would have taken.
+    /// </remarks>
+    private ConsumerRecord[] WitnessesOf(Suspect suspect, KeyLane lane, int count)
     {
-        foreach (ConsumerRecord record in
-            _judge.ChooseWitnesses(suspect, count => lane.Partition.Following(lane, count, next => !IsHandled(next))))
-        {
-            await EnterAsync([record], lane, hasTurn: true);
-            Failure? failure;
-            try
-            {
-                failure = await TryHandleAsync(record, attempt: 1, lane);
-            }
-            finally
-            {
-                _gate.Leave();
-            }
+        ConsumerRecord[] ofOtherKeys = Following(mayRepeatKeys: false);
+        return ofOtherKeys.Length == 0 && suspect.Waited >= _longestRetry && _judge.WaitsAlone(suspect)
+            ? Following(mayRepeatKeys: true)
+            : ofOtherKeys;
 
+        ConsumerRecord[] Following(bool mayRepeatKeys) =>
+            lane.Partition.Following(lane, count, record => !NeedsOwnTurn(record, lane), mayRepeatKeys);
+    }
+
+    /// <returns>True if a record behind the failed one has succeeded.</returns>
+    private async Task<bool> TryWitnessesAsync(ConsumerRecord failed, Exception error, KeyLane lane)
+    {
+        Suspect suspect = SuspectOf(failed)!;
+        List<(ConsumerRecord Record, Exception Error)> tried = [(failed, error)];
+        foreach (ConsumerRecord record in _judge.ChooseWitnesses(suspect, count => WitnessesOf(suspect, lane, count)))
+        {
             Suspect witness = _suspects.GetOrCreateValue(record);
-            if (failure is null)
+            if (await TryWitnessAsync(record, lane) is not { } failure)
             {
                 witness.IsHandled = true;
                 lane.Partition.MarkHandled(record);
+                foreach (var earlier in tried.Where(earlier => HaveOneKey(earlier.Record, record)))
+                {
+                    SuspectOf(earlier.Record)!.OvertakenAfter = earlier.Error;
+                }
+
                 return true;
+            }
+
+            tried.Add((record, failure.Error));
+            if (RetryAfterException.DelayIn(failure.Error) is { Ticks: > 0 } least)
+            {
+                witness.Next = new(Number: 1, lane.Stage, least, BlocksOnlyItsKey: true);
             }
 
             if (failure.Action is RecordErrorAction.WaitOrRetryLater or RecordErrorAction.Pause)
@@ -337,45 +403,32 @@ internal sealed class RecordRunner : LaneRunner
         return false;
     }
 
+    private async Task<RecordFailure?> TryWitnessAsync(ConsumerRecord record, KeyLane lane)
+    {
+        lane.Running = null;
+        await _calls.Gate.EnterAsync(ownPause: null, hasTurn: true, lane.Closed);
+        try
+        {
+            return await _calls.TryHandleAsync([record], attempt: 1, followsFailure: true, lane);
+        }
+        finally
+        {
+            _calls.Gate.Leave();
+        }
+    }
+
     private void ShowWait(ConsumerRecord record, KeyLane lane, Exception error)
     {
         lane.IsStuck = true;
         Metrics.Count(WorkerMetrics.RetriedInPlace, record);
-        _services.State.BeginWait(record, record, error);
+        State.BeginWait(record, record, error);
     }
 
-    private void EndWait(ConsumerRecord record)
+    private void EndOutageWait(ConsumerRecord record)
     {
-        if (_suspects.TryGetValue(record, out Suspect? suspect) && _judge.EndWait(suspect))
+        if (SuspectOf(record) is { } suspect && _judge.EndWait(suspect))
         {
             ServiceLogMessages.OutageEnded(Logger);
         }
-    }
-
-    /// <param name="stage">The record's topic, or the retry topic whose delay it has last waited for in place.</param>
-    /// <returns>The stage and the delay of the next attempt; null if the record has moved to another topic.</returns>
-    private async Task<(RetryStage Stage, TimeSpan Delay)?> ApplyAsync(
-        ConsumerRecord record, RetryStage stage, Failure failure, int attempt, CancellationToken aborted)
-    {
-        if (!failure.CanMove)
-        {
-            return (stage, _retryPause);
-        }
-
-        string topic = failure.Action == RecordErrorAction.DeadLetter ? stage.DeadLetters : stage.Next;
-        if (await _services.Move(record, topic, new(failure.Error, attempt), aborted) is { Delay: { } delay } skipped)
-        {
-            Metrics.Count(WorkerMetrics.RetriedInPlace, record);
-            return (skipped, delay);
-        }
-
-        Metrics.Count(topic == stage.DeadLetters ? WorkerMetrics.DeadLetter : WorkerMetrics.RetriedLater, record);
-        return null;
-    }
-
-    private sealed record Failure(Exception Error, RecordErrorAction Action, OutageJudge.Call Call)
-    {
-        public bool CanMove => Action
-            is RecordErrorAction.RetryLater or RecordErrorAction.WaitOrRetryLater or RecordErrorAction.DeadLetter;
     }
 }

@@ -44,6 +44,13 @@ internal sealed class Suspect
     /// <summary>True once it was found bad. It can still be retried in place.</summary>
     public bool IsBlamed { get; set; }
 
+    /// <summary>Its next attempt, if that was decided before its turn in the present lane.</summary>
+    public NextAttempt? Next { get; set; }
+
+    /// <summary>Its last error, if a later record of its key has succeeded as a witness. Another call would then break
+    /// the order of that key.</summary>
+    public Exception? OvertakenAfter { get; set; }
+
     /// <summary>True if it has succeeded as a witness, so that its own turn needs no call.</summary>
     public bool IsHandled { get; set; }
 }

@@ -16,19 +16,25 @@ internal sealed class Job(ConsumerRecord record, Action<Job> stepAside)
     /// <summary>The number of failed calls that have used up no attempt, also before this arrival.</summary>
     public int FailuresInPlace { get; set; }
 
-    /// <summary>The number of times that this record was given to a worker: the broker's count for a new job, and
-    /// one more than its crashes for a copy in a retry topic.</summary>
-    public int Deliveries { get; init; } = record.DeliveryCount ?? 1;
+    /// <summary>The number of times that this record was given to a worker without being finished.</summary>
+    public int Crashes { get; init; } = (record.DeliveryCount ?? 1) - 1;
+
+    /// <summary>Those of its <see cref="Crashes"/> that the broker has counted. The broker also counts a job that was
+    /// only waiting for its turn.</summary>
+    public int UnprovenCrashes { get; init; } = (record.DeliveryCount ?? 1) - 1;
 
     /// <summary>True while the job may be one that ends its process, and therefore runs alone.</summary>
     public bool IsSuspect { get; set; }
+
+    /// <summary>True for a suspect from the share group for which other such jobs wait in this worker.</summary>
+    public bool BlocksLateJobs { get; set; }
 
     /// <summary>The record for the handler, whose delivery count includes the attempts in place.</summary>
     public ConsumerRecord OfAttempt =>
         (record.DeliveryCount ?? 1) == Attempt ? record : record.WithDeliveryCount(Attempt);
 
     /// <summary>Null for a job from the share group.</summary>
-    public RetryCalls? Retry { get; init; }
+    public CountedCall? Retry { get; init; }
 
     public bool IsFromRetryTopic => Retry is not null;
 
@@ -43,6 +49,9 @@ internal sealed class Job(ConsumerRecord record, Action<Job> stepAside)
 
     /// <summary>Ends the waits of a job that is not new.</summary>
     public required CancellationToken Closed { get; init; }
+
+    /// <summary>Ends the job's wait for its turn. A stop still runs the new jobs that are acquired.</summary>
+    public CancellationToken Waits => IsNew ? Aborted : Closed;
 
     /// <summary>Cancels the job's call.</summary>
     public required CancellationToken Aborted { get; init; }

@@ -18,6 +18,9 @@ internal sealed class JobRunner(QueueWorkerOptions options, QueueServices servic
     private static readonly TimeSpan ReportTime = TimeSpan.FromSeconds(30);
 
     private readonly CallWatch _watch = new(options.ShareConsumer.MaxPollInterval, TimeProvider.System, services.State);
+    private readonly CallTimeLimit _limit = new(options.HandlerTimeout, services.Time);
+    private readonly CallPermits _permits =
+        new(options.RateLimiter, services.State.Solo, options.ShareConsumer.MaxPollInterval, TimeProvider.System);
 
     // Another instance may finish the failed jobs, so this one may have no further call that could end the report.
     // It ends by itself soon after the last failed job was due again.
@@ -36,24 +39,14 @@ internal sealed class JobRunner(QueueWorkerOptions options, QueueServices servic
     /// <exception cref="OperationCanceledException">A token of the job was cancelled.</exception>
     public async Task<AcknowledgeType?> FinishAsync(Job job)
     {
-        if (job.Deliveries >= Setup.Group.LastDelivery(job.IsFromRetryTopic))
+        if (await TryAvoidCallAsync(job))
         {
-            InvalidOperationException crashes =
-                new($"the job was delivered {job.Deliveries} times without being finished, so it may end its process");
-            if (await TryGiveUpAsync(job, crashes))
-            {
-                return AcknowledgeType.Accept;
-            }
+            return AcknowledgeType.Accept;
         }
 
         if (job.IsSuspect)
         {
-            QueueLogMessages.RunsAlone(Logger, job.Record.TopicPartition, job.Record.Offset, job.Deliveries - 1);
-        }
-
-        if (job is { IsSuspect: true, IsNew: true } && slots.RunsRetries && await TrySetAsideAsync(job))
-        {
-            return AcknowledgeType.Accept;
+            ServiceLogMessages.RunsAlone(Logger, job.Record.TopicPartition, job.Record.Offset, job.Crashes);
         }
 
         try
@@ -107,13 +100,33 @@ internal sealed class JobRunner(QueueWorkerOptions options, QueueServices servic
         _reportEnd.Dispose();
     }
 
-    /// <summary>Copies a suspect new job to the first retry topic, where it is due at once and can wait to be alone.
-    /// It cannot wait here: if a running retry ends the process, the broker counts that against each acquired job.
+    /// <summary>Returns true if a job was copied to another topic because of its crashes.</summary>
+    private async Task<bool> TryAvoidCallAsync(Job job)
+    {
+        if (job is { IsSuspect: true, IsNew: true } && !MayRunInPlace(job) && await TrySetAsideAsync(job))
+        {
+            return true;
+        }
+
+        // A new job that cannot be set aside has had its calls alone here. After one more crash, the broker would give
+        // it up itself, and drop it or its headers.
+        int unproven = job.IsNew ? 0 : job.UnprovenCrashes;
+        return Setup.Group.Crashes.FindVerdict(job.Crashes, unproven) is { } verdict
+            && await TryGiveUpAsync(job, verdict);
+    }
+
+    /// <summary>Returns true if a suspect new job can run alone now. That spares it the wait for the group of the
+    /// retries, which may still wait for the instance that has crashed.</summary>
+    private bool MayRunInPlace(Job job) =>
+        !job.BlocksLateJobs && services.State.Solo.IsIdle && Setup.Group.Crashes.HasSpareCall(job.Crashes);
+
+    /// <summary>Copies a suspect new job to the first retry topic, where it is due at once, and where a crash counts
+    /// only while its call runs. The broker would count each crash against it, also while it waits to be alone.
     /// </summary>
     private async Task<bool> TrySetAsideAsync(Job job)
     {
-        InvalidOperationException reason = new("the job must run alone, and other calls were running");
-        FailureNote note = new(reason, Attempts: 0) { Crashes = job.Deliveries - 1 };
+        InvalidOperationException reason = new("the job may have ended its process, and must run alone");
+        FailureNote note = new(reason, Attempts: 0) { Crashes = job.Crashes };
         return await Setup.FindTargetAsync(job, number: 1) is { } topic
             && await services.Copier.TryCopyAsync(job.Record, topic, note, job.Expired);
     }
@@ -122,24 +135,12 @@ internal sealed class JobRunner(QueueWorkerOptions options, QueueServices servic
     private async Task<Failure?> TryHandleAsync(Job job)
     {
         bool isNew = job.IsNew;
-        await slots.EnterAsync(job, isNew ? job.Aborted : job.Closed);
+        await slots.EnterAsync(job, job.Waits);
         try
         {
             while (true)
             {
-                Failure? failure;
-                try
-                {
-                    await (job.Retry?.BeginAsync(job.IsSuspect, job.Closed) ?? Task.CompletedTask);
-
-                    // The wait ends at a stop even if the handler blocks, or ignores its token.
-                    failure = await Task.Run(() => CallAsync(job), job.Aborted).WaitAsync(job.Aborted);
-                }
-                finally
-                {
-                    job.Retry?.End();
-                }
-
+                Failure? failure = await CallWhenPermittedAsync(job);
                 job.Aborted.ThrowIfCancellationRequested();
                 Report(job, failure);
                 if (failure?.Action != RecordErrorAction.Pause || !slots.TryPause(job))
@@ -160,20 +161,39 @@ internal sealed class JobRunner(QueueWorkerOptions options, QueueServices servic
         }
     }
 
+    private async Task<Failure?> CallWhenPermittedAsync(Job job)
+    {
+        using CallPermits.Permit permit = await _permits.TakeAsync(job.IsSuspect, job.Waits);
+        try
+        {
+            await (job.Retry?.BeginAsync(job.IsSuspect, job.Closed) ?? Task.CompletedTask);
+
+            // The wait ends at a stop even if the handler blocks, or ignores its token.
+            return await Task.Run(() => CallAsync(job), job.Aborted).WaitAsync(job.Aborted);
+        }
+        finally
+        {
+            await (job.Retry?.EndAsync(job.IsSuspect, job.Closed) ?? Task.CompletedTask);
+        }
+    }
+
     private async Task<Failure?> CallAsync(Job job)
     {
+        int attempt = job.Attempt + job.FailuresInPlace;
+        ConsumerRecord record = job.OfAttempt;
+        record.Call = _limit.Describe(attempt);
         using CallWatch.Entry watched = _watch.Begin(job.Record);
         try
         {
-            await services.Handle(job.OfAttempt, job.Aborted);
+            await _limit.RunAsync(services.Handle, record, job.Aborted);
             Metrics.RecordCall(watched);
             return null;
         }
         catch (Exception error) when (!job.Aborted.IsCancellationRequested)
         {
             Metrics.RecordCall(watched, error);
-            int failures = job.Attempt + job.FailuresInPlace;
-            RecordErrorAction? chosen = await services.OnError(job.OfAttempt, error, failures, job.Aborted);
+            RecordErrorAction? chosen = await services.OnError(record, error, attempt, job.Aborted);
+            chosen = chosen == RecordErrorAction.RetryInOrder ? RecordErrorAction.RetryLater : chosen;
             return new(error, chosen ?? DefaultAction(job, error), IsChosen: chosen is not null);
         }
     }
@@ -302,7 +322,7 @@ internal sealed class JobRunner(QueueWorkerOptions options, QueueServices servic
             return failure.Action == RecordErrorAction.DeadLetter ? AcknowledgeType.Reject : AcknowledgeType.Release;
         }
 
-        TimeSpan delay = options.DelayInPlace(job.Attempt);
+        TimeSpan delay = RetryAfterException.Extend(options.DelayInPlace(job.Attempt), failure.Error);
         QueueLogMessages.JobFailed(Logger, partition, offset, job.Attempt, delay, failure.Error);
         await Task.Delay(delay, services.Time, job.Closed);
         Metrics.Count(WorkerMetrics.RetriedLater, job.Record);
@@ -355,7 +375,7 @@ internal sealed class JobRunner(QueueWorkerOptions options, QueueServices servic
 
         Metrics.Count(WorkerMetrics.RetriedInPlace, job.Record);
         services.State.BeginWait(job, job.Record, failure.Error);
-        return Task.Delay(delay, services.Time, job.Closed);
+        return Task.Delay(RetryAfterException.Extend(delay, failure.Error), services.Time, job.Closed);
     }
 
     private void LogAction(Job job, Failure failure) => ServiceLogMessages.RecordFailed(

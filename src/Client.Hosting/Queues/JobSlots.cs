@@ -1,17 +1,10 @@
 namespace KRaftSharp.Client.Hosting;
 
 /// <summary>Divides the parallel calls of a queue worker between new jobs and retries. Thread-safe.</summary>
-/// <remarks>
-/// <para>If 100 bad jobs each time out after 30 s, their retries could occupy all slots for hours. So while new jobs
+/// <remarks>If 100 bad jobs each time out after 30 s, their retries could occupy all slots for hours. So while new jobs
 /// wait, retries get half of the slots. A single slot cannot be halved, so after each retry it belongs to the new jobs
-/// for as long as that retry has taken. This decides only when a job runs, and never what becomes of it.</para>
-/// <para>A <i>suspect</i> is a job that may have ended a process, and its next crash must not count against others. So
-/// a suspect retry starts when the worker has no other job, and nothing starts beside it. No retry starts beside a
-/// suspect new job, which <see cref="LateJobs"/> keeps apart from the other new ones. Two kills can make many good
-/// retries suspects, so after each of them the new jobs get as much time as it has taken.</para>
-/// </remarks>
-/// <param name="hangTime">The time after which a call counts as hanging, and no longer holds the others back.</param>
-internal sealed class JobSlots(int count, TimeSpan hangTime, TimeProvider time)
+/// for as long as that retry has taken. This decides only when a job runs, and never what becomes of it.</remarks>
+internal sealed class JobSlots(int count, TimeProvider time)
 {
     // A slot is not kept empty for less than this, because only the next poll would end that wait.
     private static readonly TimeSpan ShortestRest = TimeSpan.FromMilliseconds(200);
@@ -20,17 +13,13 @@ internal sealed class JobSlots(int count, TimeSpan hangTime, TimeProvider time)
     private readonly Lock _lock = new();
     private readonly Queue<Turn> _new = [];
     private readonly Queue<Turn> _retries = [];
-    private readonly Queue<Turn> _suspectRetries = [];
     private readonly long _began = time.GetTimestamp();
     private int _running;
     private int _runningRetries;
     private bool _hasBacklog;
-    private TimeSpan _lastBegan;
     private TimeSpan _retryBegan;
     private TimeSpan? _retryEnded;
     private TimeSpan _restEnd;
-    private TimeSpan _suspectRestEnd;
-    private (Job Job, TimeSpan Began)? _suspect;
     private volatile Job? _pausing;
 
     /// <summary>The number of new jobs that the worker should have now.</summary>
@@ -42,7 +31,7 @@ internal sealed class JobSlots(int count, TimeSpan hangTime, TimeProvider time)
         {
             lock (_lock)
             {
-                if (_pausing is not null || IsSuspectNext || RunningSuspect is { IsFromRetryTopic: true })
+                if (_pausing is not null)
                 {
                     return 0;
                 }
@@ -53,13 +42,7 @@ internal sealed class JobSlots(int count, TimeSpan hangTime, TimeProvider time)
         }
     }
 
-    public bool RunsRetries => Volatile.Read(ref _runningRetries) > 0;
-
     private TimeSpan Now => time.GetElapsedTime(_began);
-
-    private Job? RunningSuspect => _suspect is { } suspect && Now - suspect.Began < hangTime ? suspect.Job : null;
-
-    private bool IsSuspectNext => _suspectRetries.Count > 0 && (!_hasBacklog || Now >= _suspectRestEnd);
 
     /// <summary>Takes a slot, which <see cref="Leave"/> returns.</summary>
     public async Task EnterAsync(Job job, CancellationToken cancellation)
@@ -68,13 +51,7 @@ internal sealed class JobSlots(int count, TimeSpan hangTime, TimeProvider time)
         Turn turn = new(job);
         lock (_lock)
         {
-            Queue<Turn> queue = job switch
-            {
-                { IsNew: true } => _new,
-                { IsSuspect: true } => _suspectRetries,
-                _ => _retries,
-            };
-            queue.Enqueue(turn);
+            (job.IsNew ? _new : _retries).Enqueue(turn);
             Advance();
         }
 
@@ -101,12 +78,6 @@ internal sealed class JobSlots(int count, TimeSpan hangTime, TimeProvider time)
         {
             bool wasPausing = Interlocked.CompareExchange(ref _pausing, null, job) == job;
             _running--;
-            if (_suspect is { } suspect && suspect.Job == job)
-            {
-                _suspect = null;
-                _suspectRestEnd = Now + (Now - suspect.Began);
-            }
-
             if (!wasNew)
             {
                 TimeSpan now = Now;
@@ -132,12 +103,6 @@ internal sealed class JobSlots(int count, TimeSpan hangTime, TimeProvider time)
 
     private void Advance()
     {
-        // A rebalance can take a suspect away, and it must then no longer hold back the others.
-        while (_suspectRetries.TryPeek(out Turn? first) && first.Task.IsCanceled)
-        {
-            _suspectRetries.Dequeue();
-        }
-
         while (_pausing is null && _running < count && NextQueue() is { Count: > 0 } queue)
         {
             Turn turn = queue.Dequeue();
@@ -148,36 +113,15 @@ internal sealed class JobSlots(int count, TimeSpan hangTime, TimeProvider time)
         }
     }
 
-    private Queue<Turn>? NextQueue()
-    {
-        if (RunningSuspect is { } suspect)
-        {
-            return suspect.IsFromRetryTopic ? null : _new;
-        }
-
-        if (IsSuspectNext)
-        {
-            // The new jobs go first, because a crash costs an acquired job a delivery even if it has not started.
-            bool isAlone = _new.Count == 0 && (_running == 0 || Now - _lastBegan >= hangTime);
-            return isAlone ? _suspectRetries : _new;
-        }
-
-        return _retries.Count > 0 && MayRetry() ? _retries : _new;
-    }
+    private Queue<Turn> NextQueue() => _retries.Count > 0 && MayRetry() ? _retries : _new;
 
     private void OnStarted(Job job)
     {
         _running++;
-        _lastBegan = Now;
-        if (job.IsSuspect)
-        {
-            _suspect = (job, _lastBegan);
-        }
-
         if (!job.IsNew)
         {
             _runningRetries++;
-            _retryBegan = _lastBegan;
+            _retryBegan = Now;
         }
     }
 

@@ -1,9 +1,8 @@
 namespace KRaftSharp.Client.Hosting;
 
-/// <summary>The jobs that may have ended a process, and therefore run alone. Not thread-safe.</summary>
-/// <remarks>If one of eight running jobs uses up the memory, the crash costs all eight an attempt, and five crashes
-/// would give them all up. So a job is <i>late</i> if it comes for the third of five attempts or a later one. The
-/// worker acquires and runs such jobs one at a time.</remarks>
+/// <summary>The jobs of the share group that are suspects by the <see cref="CrashRule"/>. Not thread-safe.</summary>
+/// <remarks>A job is <i>late</i> if it comes for the third of five attempts or a later one. A further crash would cost
+/// an attempt of each job that the worker holds, so it acquires and starts late jobs one at a time.</remarks>
 internal sealed class LateJobs(QueueWorkerOptions options, TimeProvider time)
 {
     private const int MaxReleased = 10_000;
@@ -26,7 +25,7 @@ internal sealed class LateJobs(QueueWorkerOptions options, TimeProvider time)
     public bool TryAdd(Job job, ShareGroupSettings group)
     {
         // A crash makes only as many jobs late as ran beside it. Far more come from instances that release jobs.
-        bool isLate = job.Attempt >= group.FirstLateAttempt && !_released.Contains(PlaceOf(job));
+        bool isLate = group.Crashes.IsSuspect(job.Crashes) && !_released.Contains(PlaceOf(job));
         if (isLate)
         {
             _lateInRow++;
@@ -65,6 +64,7 @@ internal sealed class LateJobs(QueueWorkerOptions options, TimeProvider time)
         }
 
         _jobs.Remove(job);
+        job.BlocksLateJobs = _jobs.Count > 0;
         _running = (job, time.GetTimestamp());
         return job;
     }

@@ -45,8 +45,4 @@ internal static partial class QueueLogMessages
     [LoggerMessage(43, LogLevel.Warning, "The job at {Partition} offset {Offset} is abandoned at the stop, and could "
         + "not be copied to a retry topic. That was delivery {Attempt}, and the broker gives it up after {Limit}")]
     public static partial void Released(ILogger logger, TopicPartition partition, long offset, int attempt, int limit);
-
-    [LoggerMessage(44, LogLevel.Warning, "The job at {Partition} offset {Offset} was delivered {Crashes} times without "
-        + "being finished, so it may end its process. It runs alone, and other jobs wait meanwhile")]
-    public static partial void RunsAlone(ILogger logger, TopicPartition partition, long offset, int crashes);
 }

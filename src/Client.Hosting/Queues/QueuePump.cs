@@ -47,7 +47,7 @@ internal sealed class QueuePump : IAsyncDisposable
         _consumer = consumer;
         _options = options;
         _services = services;
-        _slots = new(options.MaxConcurrency, options.ShareConsumer.MaxPollInterval, TimeProvider.System);
+        _slots = new(options.MaxConcurrency, TimeProvider.System);
         _late = new(options, services.Time);
         _runner = new(options, services, _slots);
         _monitor = new(consumer, options, services);
@@ -66,7 +66,7 @@ internal sealed class QueuePump : IAsyncDisposable
         {
             int slots = _slots.ForNewJobs;
             bool isFull = _failed.Count >= MaxFailedJobs || _failedBytes >= MaxFailedBytes;
-            if (slots <= 0 || isFull || _failure is not null || _late.Any)
+            if (slots <= 0 || isFull || _failure is not null || _late.Any || State.Solo.IsClosed)
             {
                 return 0;
             }

@@ -6,10 +6,9 @@ namespace KRaftSharp.Client.Hosting;
 
 /// <summary>Reads the settings of a queue worker's group, and knows which of its retry and dead letter topics it can
 /// use. It repeats its checks regularly, so a new ACL, topic or setting needs no restart. Thread-safe.</summary>
-internal sealed class QueueSetup(KafkaAdmin admin, ClientOptions client, QueueWorkerOptions options, ServiceState state)
+internal sealed class QueueSetup(
+    KafkaAdmin admin, ClientOptions client, QueueWorkerOptions options, TimeProvider time, ServiceState state)
 {
-    // After the list of RetryDelays was shortened, jobs can still wait in the retry topics beyond its end.
-    private const int SpareTopics = 10;
     private static readonly TimeSpan Backoff = TimeSpan.FromSeconds(1);
 
     private readonly string _group = options.ShareConsumer.GroupId;
@@ -25,7 +24,7 @@ internal sealed class QueueSetup(KafkaAdmin admin, ClientOptions client, QueueWo
     // Null until a check has a result.
     private volatile UsableTopics? _usable;
 
-    public RetryTopics Topics { get; } = options.RetryTopicsOf(client, options.Topics, spare: SpareTopics);
+    public RetryTopics Topics { get; } = options.RetryTopicsOf(client, options.Topics, time: time);
 
     public ShareGroupSettings Group { get; private set; } = new();
 

@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using System.Threading.RateLimiting;
 using KRaftSharp.Client.Consumer;
 using KRaftSharp.Client.Sharing;
 using Microsoft.Extensions.Configuration;
@@ -10,6 +11,10 @@ namespace KRaftSharp.Client.Hosting;
 public sealed class QueueWorkerOptions
 {
     private static readonly TimeSpan DefaultRetryFor = TimeSpan.FromHours(6);
+
+    // The retries of a crashed instance wait for the end of its session, and a suspect crashes several times. A test's
+    // clock can advance faster than a heartbeat travels, so the reader keeps the usual session with such a clock.
+    private static readonly TimeSpan RetrySession = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan[] DefaultDelaysInPlace =
         [TimeSpan.FromSeconds(2), TimeSpan.FromSeconds(8), TimeSpan.FromSeconds(20), TimeSpan.FromSeconds(30)];
 
@@ -42,6 +47,14 @@ public sealed class QueueWorkerOptions
     /// <summary>The time after a job's first failure from which a further failure makes it a dead letter. Default:
     /// null, for six hours, or the sum of <see cref="RetryDelays"/> if that is longer.</summary>
     public TimeSpan? RetryFor { get; init; }
+
+    /// <summary>The time after which the token of a call is cancelled, and the call counts as failed with a
+    /// <see cref="TimeoutException"/>. Default: null, for no limit.</summary>
+    public TimeSpan? HandlerTimeout { get; init; }
+
+    /// <summary>A limiter from which each call takes one permit. The worker waits for the permit, and does not dispose
+    /// the limiter. Default: null, for no limit.</summary>
+    public RateLimiter? RateLimiter { get; init; }
 
     /// <summary>The time that acquired jobs get at a stop before they are cancelled. It ends early enough for the
     /// host's <c>ShutdownTimeout</c>. Default: 10 s.</summary>
@@ -82,22 +95,23 @@ public sealed class QueueWorkerOptions
     }
 
     /// <summary>Returns the retry topics of some source topics, with the options of their reader.</summary>
-    /// <param name="spare">The number of further retry topics with the last delay.</param>
+    /// <param name="time">The clock of the host, if the options are for a reader.</param>
     internal RetryTopics RetryTopicsOf(
-        ClientOptions client, IReadOnlyList<string> sources, string? deadLetterTopic = null, int spare = 0) => new(
+        ClientOptions client, IReadOnlyList<string> sources, string? deadLetterTopic = null,
+        TimeProvider? time = null) => new(
         new()
         {
             Consumer = ConsumerOptions.FromClient(client) with
             {
                 GroupId = RetryNames.RetryGroup(ShareConsumer.GroupId),
-                OffsetReset = OffsetReset.Earliest,
-                Assignors = [new RetryAssignor()],
+                Assignors = [new PerTopicAssignor(poolsSmallTopics: true)],
+                SessionTimeout = time == TimeProvider.System ? RetrySession : new ConsumerOptions().SessionTimeout,
                 AutoCommitInterval = TimeSpan.FromSeconds(1), // the pause after a failed commit
                 MetadataMaxAge = CheckPeriod, // copies go to added partitions as soon as a producer knows them
                 Rack = ShareConsumer.Rack,
             },
             Topics = sources,
-            RetryDelays = [.. AllDelays, .. Enumerable.Repeat(AllDelays[^1], spare)],
+            RetryDelays = AllDelays,
             DeadLetterTopic = deadLetterTopic,
             MaxConcurrency = MaxConcurrency,
             DrainTimeout = DrainTimeout,
@@ -109,6 +123,7 @@ public sealed class QueueWorkerOptions
     {
         { ShareConsumer: null or { GroupId: null or "" } } => "ShareConsumer.GroupId must be set",
         { RetryFor.Ticks: < 0 } => "RetryFor must not be negative",
-        _ => WorkerRules.FindError(Topics, MaxConcurrency, RetryDelays.Append(DrainTimeout), OutageGracePeriod),
+        _ => WorkerRules.FindError(Topics, MaxConcurrency, RetryDelays.Append(DrainTimeout), OutageGracePeriod)
+            ?? WorkerRules.FindError(HandlerTimeout),
     };
 }

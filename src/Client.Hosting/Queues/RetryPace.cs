@@ -39,11 +39,13 @@ internal sealed class RetryPace : IDisposable
     private TimeSpan Now => _pauses.GetElapsedTime(_began);
 
     /// <summary>Waits for the turn of a copy that is due.</summary>
-    public Task WaitAsync(ConsumerRecord copy, CancellationToken cancellation)
+    /// <param name="missedMs">The time for which the copy was due while no instance could read it. Its deadline moves
+    /// by that time, or all copies would leave at once after a night in which the service was off.</param>
+    public Task WaitAsync(ConsumerRecord copy, long missedMs, CancellationToken cancellation)
     {
         TimeSpan delay = _stage.DelayOf(copy);
         double spreadMs = SpreadMs(copy, delay);
-        double deadlineMs = copy.TimestampMs + delay.TotalMilliseconds + spreadMs;
+        double deadlineMs = copy.TimestampMs + delay.TotalMilliseconds + missedMs + spreadMs;
         double leftMs = Math.Clamp(deadlineMs - _host.GetUtcNow().ToUnixTimeMilliseconds(), 0, spreadMs);
         TimeSpan now = Now;
         Turn turn = new(now, now + TimeSpan.FromMilliseconds(leftMs));

@@ -13,6 +13,7 @@ internal sealed class RetryReader : LaneRunner
     private readonly QueueServices _services;
     private readonly Dictionary<string, TopicTurns> _turns;
     private IReadOnlyList<string> _subscribed = [];
+    private long _lastWaitMs;
 
     /// <param name="state">The state of this reader alone, whose poll loop runs beside that of the share group.</param>
     private RetryReader(
@@ -28,7 +29,7 @@ internal sealed class RetryReader : LaneRunner
 
     public override bool KeepsOrder => false;
 
-    public override PromptCommits Commits { get; } = new(TimeProvider.System);
+    public override bool CountsEachCall => true;
 
     private RetryTopics Topics => _services.Setup.Topics;
 
@@ -40,8 +41,7 @@ internal sealed class RetryReader : LaneRunner
         clock.Follow(services.Time);
         ServiceState state = services.State.AddLoop(() => consumer.WaitReason);
         using RetryReader reader = new(jobs, services, clock, state, stopping);
-        StartOffsets starts = new(consumer, topics, createdLater: new HashSet<string>());
-        RecordPump pump = new(consumer, topics, starts, reader, JobRunner.RetryPause, services.Time, state);
+        RecordPump pump = new(consumer, topics, reader, JobRunner.RetryPause, services.Time, state);
         await ServiceLoop.RunAsync(
             consumer, (_, cancellation) => new(services.Setup.Ready.WaitAsync(cancellation)),
             cancellation => reader.StepAsync(consumer, pump, cancellation), JobRunner.RetryPause, state, stopping);
@@ -62,18 +62,26 @@ internal sealed class RetryReader : LaneRunner
         ConsumerRecord copy = lane.Records[0];
         TopicTurns turns = _turns[copy.Topic];
         lane.Partition.StepAside(lane);
+        long readableSinceMs = Math.Max(lane.Partition.AssignedAtMs, Volatile.Read(ref _lastWaitMs));
+        long missedMs = lane.Stage.OverdueMs(copy, readableSinceMs);
+        if (lane.Stage.RemainingLeastDelay(copy, _services.Time) is { Ticks: > 0 } least)
+        {
+            lane.Partition.BeginDelay(lane);
+            await Task.Delay(least, _services.Time, lane.Closed);
+        }
+
         if (lane.Stage.RemainingDelay(copy, _services.Time) is { Ticks: > 0 } delay)
         {
             await Task.Delay(delay, _services.Time, lane.Closed);
         }
 
-        await turns.Pace.WaitAsync(copy, lane.Closed);
+        await turns.Pace.WaitAsync(copy, missedMs, lane.Closed);
         await turns.Places.WaitAsync(lane.Closed);
         bool hasPlace = true;
         try
         {
             lane.Running = lane.Records;
-            await _jobs.FinishAsync(JobOf(lane, _ => LeavePlace()));
+            await _jobs.FinishAsync(JobOf(lane, missedMs, _ => LeavePlace()));
         }
         catch when (!lane.Aborted.IsCancellationRequested)
         {
@@ -107,6 +115,11 @@ internal sealed class RetryReader : LaneRunner
             _subscribed = readable;
         }
 
+        if (consumer.WaitReason is not null)
+        {
+            Volatile.Write(ref _lastWaitMs, _services.Time.GetUtcNow().ToUnixTimeMilliseconds());
+        }
+
         await pump.StepAsync(stopping);
         foreach (IGrouping<string, TopicPartition> own in consumer.Assigned.GroupBy(partition => partition.Topic))
         {
@@ -114,7 +127,9 @@ internal sealed class RetryReader : LaneRunner
         }
     }
 
-    private Job JobOf(KeyLane lane, Action<Job> stepAside)
+    /// <param name="missedMs">The time for which the copy was due while no instance could read it. That time says
+    /// nothing about the job, so it does not count toward <c>RetryFor</c>.</param>
+    private Job JobOf(KeyLane lane, long missedMs, Action<Job> stepAside)
     {
         // A handler gets a retry with the topic and the offset of its first attempt. A record that names no topic of
         // this worker was written to the retry topic by someone else.
@@ -122,14 +137,15 @@ internal sealed class RetryReader : LaneRunner
         ConsumerRecord? original = DeadLetterHeaders.Original(copy);
         bool isOwn = original is not null && Topics.Options.Topics.Contains(original.Topic);
         ConsumerRecord record = isOwn ? original! : copy;
-        CrashCounts crashes = lane.Partition.Handover.Crashes;
-        int deliveries = FailureNote.ReadCrashes(copy) + crashes.Of(copy.Offset) + 1;
-        return new(record.WithDeliveryCount(lane.Stage.EarlierAttempts(copy) + deliveries), stepAside)
+        int unproven = FailureNote.ReadCrashes(copy);
+        int crashes = unproven + lane.Crashes.Of(copy.Offset);
+        return new(record.WithDeliveryCount(lane.Stage.EarlierAttempts(copy) + crashes + 1), stepAside)
         {
-            Retry = new(copy, crashes, Commits),
-            Deliveries = deliveries,
-            IsSuspect = deliveries >= _services.Setup.Group.FirstLateAttempt,
-            FailingSinceMs = FailureNote.ReadFailingSince(copy),
+            Retry = new([copy], lane.Crashes, Commits),
+            Crashes = crashes,
+            UnprovenCrashes = unproven,
+            IsSuspect = _services.Setup.Group.Crashes.IsSuspect(crashes),
+            FailingSinceMs = FailureNote.ReadFailingSince(copy) + missedMs,
             FailuresInPlace = FailureNote.ReadFailuresInPlace(copy),
             Closed = lane.Closed,
             Aborted = lane.Aborted,

@@ -9,12 +9,7 @@ namespace KRaftSharp.Client.Hosting;
 internal sealed record ShareGroupSettings(
     int Attempts = 5, int Window = 2000, string? DeadLetterTopic = null, bool StartsAtEnd = false)
 {
-    /// <summary>The first attempt at which a job runs alone.</summary>
-    public int FirstLateAttempt => Math.Max(2, (Attempts + 1) / 2);
-
-    /// <summary>The delivery at which a job is given up without a call. After one more crash, the broker would give up
-    /// a new job itself, and drop it or its headers. A retry always gets a call alone first.</summary>
-    public int LastDelivery(bool isRetry) => isRetry ? Math.Max(Attempts, FirstLateAttempt + 1) : Attempts;
+    public CrashRule Crashes => new(Attempts);
 
     public static ShareGroupSettings From(IReadOnlyList<ConfigEntry> configs)
     {

@@ -8,7 +8,8 @@ namespace KRaftSharp.Client.Hosting;
 internal sealed record UsableTopics(RetryTopics Wanted, IReadOnlySet<string> Names)
 {
     /// <summary>The topics to which the worker wants to copy jobs.</summary>
-    public static string[] TargetsOf(RetryTopics wanted) => [.. wanted.Stages.Values.Select(it => it.Next).Distinct()];
+    public static string[] TargetsOf(RetryTopics wanted) =>
+        [.. wanted.InUse.Select(topic => wanted.Stages[topic].Next).Distinct()];
 
     /// <summary>False for a source that did not exist at the check, unless the worker may use no topic anyway.
     /// </summary>

@@ -13,6 +13,7 @@ internal sealed record FailureNote(Exception Error, int Attempts, long? FailingS
     private const string LastCallHeader = "__dlq.errors.last.call.timestamp";
     private const string InPlaceHeader = "__dlq.errors.failures.in.place";
     private const string CrashesHeader = "__dlq.errors.crashes";
+    private const string LeastDelayHeader = "__dlq.errors.least.delay.ms";
 
     /// <summary>The time at which <c>RetryFor</c> ends, in Unix milliseconds. The copy is due then at the latest.
     /// </summary>
@@ -33,9 +34,17 @@ internal sealed record FailureNote(Exception Error, int Attempts, long? FailingS
 
     public static int ReadCrashes(ConsumerRecord copy) => ReadCount(copy, CrashesHeader);
 
-    /// <summary>Returns the headers that only the copies of a queue worker have.</summary>
-    public IEnumerable<(string Name, long Value)> QueueHeaders()
+    public static TimeSpan ReadLeastDelay(ConsumerRecord copy) =>
+        TimeSpan.FromMilliseconds(Math.Min(ReadNumber(copy, LeastDelayHeader) ?? 0, TimeSpan.MillisecondsPerDay));
+
+    /// <summary>Returns the headers that not every copy has.</summary>
+    public IEnumerable<(string Name, long Value)> OptionalHeaders()
     {
+        if (RetryAfterException.DelayIn(Error) is { Ticks: > 0 } least)
+        {
+            yield return (LeastDelayHeader, (long)Math.Ceiling(least.TotalMilliseconds));
+        }
+
         if (FailingSinceMs is { } since)
         {
             yield return (FailingSinceHeader, since);

@@ -113,7 +113,7 @@ internal sealed class RecordCopier(RetryTopics topics, KafkaProducer producer, T
             Header(DeadLetterHeaders.Group, topics.Group),
             Header(DeadLetterHeaders.DeliveryCount, Text(note.Attempts)),
             Header(DeadLetterHeaders.Message, reason[..Math.Min(reason.Length, MaxReasonLength)]),
-            .. note.QueueHeaders().Select(header => Header(header.Name, Text(header.Value))),
+            .. note.OptionalHeaders().Select(header => Header(header.Name, Text(header.Value))),
         ];
 
         RecordHeader Origin(string name, string value) =>

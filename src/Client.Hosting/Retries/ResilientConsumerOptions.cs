@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using System.Threading.RateLimiting;
 using KRaftSharp.Client.Configuration;
 using KRaftSharp.Client.Consumer;
 using KRaftSharp.Client.Network;
@@ -18,8 +19,8 @@ public sealed class ResilientConsumerOptions
     /// <summary>The topics to consume.</summary>
     public required IReadOnlyList<string> Topics { get; init; }
 
-    /// <summary>The delay before each retry, up to 24 days. Retry N uses the topic <c>TOPIC.GROUP.retry-N</c>.
-    /// Default: 5 s, 1 minute, 10 minutes.</summary>
+    /// <summary>The delay before each retry, up to 24 days. A record with a key waits in its place, and retry N of any
+    /// other record uses the topic <c>TOPIC.GROUP.retry-N</c>. Default: 5 s, 1 minute, 10 minutes.</summary>
     [ConfigurationKeyName(nameof(RetryDelays) + "InCode")]
     public IReadOnlyList<TimeSpan> RetryDelays
     {
@@ -40,6 +41,14 @@ public sealed class ResilientConsumerOptions
     /// keep their order. Default: 1.</summary>
     public int MaxConcurrency { get; init; } = 1;
 
+    /// <summary>The time after which the token of a call is cancelled, and the call counts as failed with a
+    /// <see cref="TimeoutException"/>. Default: null, for no limit.</summary>
+    public TimeSpan? HandlerTimeout { get; init; }
+
+    /// <summary>A limiter from which each call takes one permit. The worker waits for the permit, and does not dispose
+    /// the limiter. Default: null, for no limit.</summary>
+    public RateLimiter? RateLimiter { get; init; }
+
     /// <summary>The most records in one call of an <see cref="IKafkaBatchHandler{TKey, TValue}"/>. Default: null, for
     /// 100.</summary>
     public int? MaxBatchSize { get; init; }
@@ -47,7 +56,8 @@ public sealed class ResilientConsumerOptions
     /// <summary>The longest time that the first record of a batch waits for more. Default: null, for 100 ms.</summary>
     public TimeSpan? MaxBatchWait { get; init; }
 
-    /// <summary>The number of unfinished records at which a partition is paused. Default: 1000.</summary>
+    /// <summary>The number of unfinished records at which a partition is paused. Those that wait for the retry of
+    /// their key do not count. Default: 1000.</summary>
     public int MaxPendingRecords { get; init; } = 1000;
 
     /// <summary>The memory for the unfinished records of all partitions. Further records stay in the broker, and the
@@ -71,14 +81,9 @@ public sealed class ResilientConsumerOptions
         Validate();
         clock = new ServiceClock();
 
-        // The application's reset policy is only for the group's first start, and StartOffsets applies it. The consumer
-        // itself reads a partition without a commit from its beginning.
-        ConsumerOptions options = Consumer with
-        {
-            EnableAutoCommit = false,
-            OffsetReset = Consumer.OffsetReset == OffsetReset.None ? OffsetReset.None : OffsetReset.Earliest,
-            OffsetResetDuration = null,
-        };
+        // With an eager assignor, all instances would stop while a rebalance waits for one that has crashed.
+        ConsumerOptions options = (Consumer with { EnableAutoCommit = false })
+            .WithDefaults(OffsetReset.Earliest, [new PerTopicAssignor(poolsSmallTopics: false)]);
         return KafkaConsumer.Create(options, SocketRuntime.Create(options) with { Time = clock });
     }
 
@@ -114,7 +119,8 @@ public sealed class ResilientConsumerOptions
         { MaxPendingBytes: < 1 } => "MaxPendingBytes must be at least 1",
         _ when Topics?.Contains(DeadLetterTopic) == true && DeadLetterTopic is not null =>
             "DeadLetterTopic must not be one of Topics: records would loop",
-        _ => WorkerRules.FindError(Topics, MaxConcurrency, RetryDelays.Append(DrainTimeout), OutageGracePeriod),
+        _ => WorkerRules.FindError(Topics, MaxConcurrency, RetryDelays.Append(DrainTimeout), OutageGracePeriod)
+            ?? WorkerRules.FindError(HandlerTimeout),
     };
 
     private void Validate()

@@ -28,11 +28,9 @@ internal sealed class RetryTopicSetup(RetryTopics topics, ILogger logger)
     /// <exception cref="KafkaException">A source topic does not exist, or a topic cannot be created.</exception>
     public async ValueTask CreateMissingAsync(CancellationToken cancellation)
     {
-        // This admin client logs nothing. The service calls this method again and again while it waits, and logs the
-        // reason once itself.
-        await using KafkaAdmin admin =
-            KafkaAdmin.Create(topics.Options.Consumer with { Loggers = NullLoggerFactory.Instance });
-        ILookup<string, string> sourcesOf = topics.Stages.Values.ToLookup(stage => stage.Next, stage => stage.Source);
+        await using KafkaAdmin admin = CreateAdmin();
+        RetryStage[] stages = [.. topics.InUse.Select(topic => topics.Stages[topic])];
+        ILookup<string, string> sourcesOf = stages.ToLookup(stage => stage.Next, stage => stage.Source);
         string[] names = [.. topics.Options.Topics.Union(sourcesOf.Select(sources => sources.Key))];
         var found = await admin.Topics.DescribeAsync(names, cancellation);
         _createdLater.UnionWith(
@@ -50,7 +48,7 @@ internal sealed class RetryTopicSetup(RetryTopics topics, ILogger logger)
         }
 
         await CreateAsync(admin, missing, cancellation);
-        foreach (RetryStage stage in topics.Stages.Values)
+        foreach (RetryStage stage in stages)
         {
             if (NumberOf(stage.Next, MaxMessageBytes) is { } own && NumberOf(stage.Source, MaxMessageBytes) is { } max
                 && own < max)
@@ -62,6 +60,23 @@ internal sealed class RetryTopicSetup(RetryTopics topics, ILogger logger)
 
         long? NumberOf(string topic, string key) =>
             configs.TryGetValue(new(ConfigResourceType.Topic, topic), out var entries) ? Number(entries, key) : null;
+    }
+
+    /// <summary>Returns the spare retry topics that exist.</summary>
+    /// <exception cref="KafkaException">The cluster does not respond.</exception>
+    public async Task<string[]> FindSpareAsync(CancellationToken cancellation)
+    {
+        await using KafkaAdmin admin = CreateAdmin();
+        var found = await admin.Topics.DescribeAsync(topics.Spare, cancellation);
+        foreach (Outcome<TopicView> topic in found.Values.Where(it => !IsAbsent(it.Error)))
+        {
+            topic.ThrowIfFailed();
+        }
+
+        return [.. topics.Spare.Where(topic => found[topic].IsOk)];
+
+        static bool IsAbsent(ErrorCode error) =>
+            error is ErrorCode.UnknownTopicOrPartition || !ErrorCodes.IsRetriable(error);
     }
 
     private static TopicView Require(string source, Outcome<TopicView> found) => found.Error switch
@@ -104,12 +119,18 @@ internal sealed class RetryTopicSetup(RetryTopics topics, ILogger logger)
         }
     }
 
+    // This admin client logs nothing. The service repeats its calls while it waits, and logs the reason once itself.
+    private KafkaAdmin CreateAdmin() =>
+        KafkaAdmin.Create(topics.Options.Consumer with { Loggers = NullLoggerFactory.Instance });
+
     private NewTopic Describe(string name, TopicView source, long? maxSourceBytes, long? minInSync)
     {
-        // The broker's defaults could compact records, or delete them before they are due.
+        // The broker's defaults could compact records, or delete them before they are due. A dead letter is
+        // unfinished work too, and stays until someone deletes it.
         Dictionary<string, string> configs = new() { ["cleanup.policy"] = "delete" };
         TimeSpan? retention = topics.Stages.GetValueOrDefault(name)?.Delay + RetentionAfterDelay;
-        Set("retention.ms", (long?)retention?.TotalMilliseconds);
+        Set("retention.ms", (long?)retention?.TotalMilliseconds ?? -1);
+        Set("retention.bytes", -1);
         Set(MaxMessageBytes, maxSourceBytes is { } max ? Math.Min(max + CopyOverheadBytes, int.MaxValue) : null);
         Set(MinInSync, minInSync);
         return new NewTopic(name)

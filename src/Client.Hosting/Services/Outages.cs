@@ -39,7 +39,7 @@ internal static class Outages
     {
         OutageSign.Certain => RecordErrorAction.Pause,
         OutageSign.None when error is RecordDeserializationException => RecordErrorAction.DeadLetter,
-        OutageSign.None when !isOfBatch => RecordErrorAction.RetryLater,
+        OutageSign.None when !isOfBatch => RecordErrorAction.RetryInOrder,
         _ => RecordErrorAction.WaitOrRetryLater,
     };
 
@@ -51,6 +51,7 @@ internal static class Outages
         // These two errors are no sign of an outage, because the content of a record that the handler sends can cause
         // them.
         KafkaException { Code: ErrorCode.UnknownServerError or ErrorCode.CorruptMessage } => OutageSign.None,
+        RetryAfterException => OutageSign.None,
         ITransientError known => known.IsTransient ? OutageSign.Certain : OutageSign.None,
         HttpRequestException http when isOfDeserializer =>
             IsUnavailable(http) || (int?)http.StatusCode is 401 or 403 ? OutageSign.Certain : OutageSign.None,
@@ -76,7 +77,7 @@ internal static class Outages
     private static bool IsUnavailable(HttpRequestException error) =>
         (int?)error.StatusCode is null or 408 or 429 or >= 500;
 
-    private static IEnumerable<Exception> Inside(Exception error) => error switch
+    public static IEnumerable<Exception> Inside(Exception error) => error switch
     {
         AggregateException several => several.InnerExceptions,
         { InnerException: { } inner } => [inner],

@@ -17,8 +17,8 @@ public enum RecordErrorAction
     /// again after each retry pause. Needs a <see cref="ResilientConsumerService{TKey, TValue}"/>.</summary>
     Pause,
 
-    /// <summary>Moves the record to the next retry topic, or after the last one to the dead letter topic. Needs a
-    /// <see cref="ResilientConsumerService{TKey, TValue}"/>.</summary>
+    /// <summary>Moves the record to the next retry topic, or after the last one to the dead letter topic. Later
+    /// records with its key overtake it. Needs a <see cref="ResilientConsumerService{TKey, TValue}"/>.</summary>
     RetryLater,
 
     /// <summary>Moves the record to the dead letter topic. Needs a
@@ -26,9 +26,15 @@ public enum RecordErrorAction
     DeadLetter,
 
     /// <summary>Keeps the record in its place while the failures look like an outage, and otherwise acts as
-    /// <see cref="RetryLater"/>. To find out, the service can try the records behind it, and the record again. See
+    /// <see cref="RetryInOrder"/>. To find out, the service can try records of other keys, and the record again. See
     /// <see cref="ResilientConsumerOptions.OutageGracePeriod"/>. Needs a
     /// <see cref="ResilientConsumerService{TKey, TValue}"/>. A queue worker retries the job later, for
     /// <see cref="QueueWorkerOptions.RetryFor"/>.</summary>
     WaitOrRetryLater,
+
+    /// <summary>Tries a record with a key again in its place after each of the retry delays, and then moves it to the
+    /// dead letter topic. Later records with its key wait, and other keys continue. For a record without a key, in a
+    /// retry topic or in a queue, it acts as <see cref="RetryLater"/>. Needs a
+    /// <see cref="ResilientConsumerService{TKey, TValue}"/>.</summary>
+    RetryInOrder,
 }

@@ -78,8 +78,8 @@ internal static partial class ServiceLogMessages
     public static partial void WorkLost(ILogger logger, TopicPartition partition, long first, long last);
 
     [LoggerMessage(20, LogLevel.Warning, "The call for {Partition} offset {Offset} has run for {Seconds} s, which is "
-        + "longer than MaxPollInterval. It is not cancelled, and later records can wait for it. Give the handler's "
-        + "work a timeout, or raise MaxPollInterval")]
+        + "longer than MaxPollInterval. It is not cancelled, and later records can wait for it. Set HandlerTimeout "
+        + "and pass the handler's cancellation token on, or raise MaxPollInterval")]
     public static partial void CallOverlong(ILogger logger, TopicPartition partition, long offset, long seconds);
 
     [LoggerMessage(21, LogLevel.Warning, "The service cannot check whether the last owner of its new partitions has "
@@ -97,4 +97,17 @@ internal static partial class ServiceLogMessages
 
     [LoggerMessage(24, LogLevel.Debug, "The stop has interrupted the service")]
     public static partial void EndedByStop(ILogger logger, Exception error);
+
+    [LoggerMessage(25, LogLevel.Warning, "The record at {Partition} offset {Offset} failed (attempt {Attempt}), and is "
+        + "tried again in {Delay}. Later records with its key wait for it")]
+    public static partial void RetriedInOrder(
+        ILogger logger, TopicPartition partition, long offset, int attempt, TimeSpan delay, Exception error);
+
+    [LoggerMessage(26, LogLevel.Information, "The service also reads {Topics}, because records can still wait there "
+        + "from a longer list of RetryDelays. Delete such a topic when it has no lag and no instance writes to it")]
+    public static partial void ReadsSpareTopics(ILogger logger, IReadOnlyList<string> topics);
+
+    [LoggerMessage(44, LogLevel.Warning, "The record at {Partition} offset {Offset} was delivered {Crashes} times "
+        + "without being finished, so it may end its process. It runs alone, and all workers of the host wait for it")]
+    public static partial void RunsAlone(ILogger logger, TopicPartition partition, long offset, int crashes);
 }

@@ -1,3 +1,5 @@
+using KRaftSharp.Client.Consumer;
+
 namespace KRaftSharp.Client.Hosting;
 
 /// <summary>Runs a consumer service: begins, repeats its step until the host stops, and closes the consumer.</summary>
@@ -29,8 +31,7 @@ internal static class ServiceLoop
         }
         catch (Exception error)
         {
-            // After a background service has failed, .NET's host would exit with 0, and a supervisor would not restart
-            // the process (dotnet/runtime#67146).
+            // An application can catch the error that its host throws, and a supervisor must still restart it.
             Environment.ExitCode = Environment.ExitCode == 0 ? 1 : Environment.ExitCode;
             state.Failure = error;
             throw;
@@ -42,7 +43,9 @@ internal static class ServiceLoop
                 await Task.Delay(Timeout.Infinite, closing).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
 
-            await consumer.DisposeAsync();
+            // A service moves its consumer back to each record that it has not finished, so the close may commit the
+            // last poll, which a disposal would leave out.
+            await (consumer is KafkaConsumer reader ? reader.CloseAsync() : consumer.DisposeAsync());
         }
     }
 }

@@ -36,6 +36,9 @@ internal sealed class ServiceState(Func<string?> consumerWait, Func<bool> hasFet
     /// <summary>Cancelled when a stopping host has only the time left that a consumer needs to close.</summary>
     public CancellationToken DrainEnd { get; set; }
 
+    /// <summary>The gate of the service's host, or one of its own if no host has prepared it.</summary>
+    public SoloGate Solo { get; set; } = new(TimeProvider.System);
+
     /// <summary>The producer of the retries and dead letters, if the service has one.</summary>
     public KafkaProducer? Producer { get; set; }
 

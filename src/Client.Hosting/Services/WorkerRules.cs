@@ -10,6 +10,12 @@ internal static class WorkerRules
 
     private static readonly TimeSpan MaxDelay = TimeSpan.FromDays(24);
 
+    /// <summary>Returns the rule that a <c>HandlerTimeout</c> breaks, or null.</summary>
+    public static string? FindError(TimeSpan? handlerTimeout) =>
+        handlerTimeout <= TimeSpan.Zero || handlerTimeout > MaxDelay
+            ? "HandlerTimeout must be above zero and at most 24 days. Write a duration as hh:mm:ss"
+            : null;
+
     /// <summary>Returns the first rule that the options break, or null.</summary>
     /// <param name="delays">The retry delays and the drain timeout.</param>
     public static string? FindError(

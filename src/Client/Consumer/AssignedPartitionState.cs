@@ -41,7 +41,7 @@ internal sealed class AssignedPartitionState(TopicPartition partition, ActivePar
     /// <summary>True if a fetch would probably bring records at once.</summary>
     public bool HasBacklog => FetchOffset < ReadableEnd;
 
-    /// <summary>The first offset of the record or batch that the application's loop is working on, or null.
+    /// <summary>The first offset of the record, batch or poll that the application is working on, or null.
     /// <c>ReadLoop</c> calls these records "in hand", and decides whether they count as processed.</summary>
     public long? InHandFrom { get; set; }
 
@@ -125,15 +125,18 @@ internal sealed class AssignedPartitionState(TopicPartition partition, ActivePar
     /// still has the epoch up to this offset has not been truncated below it.</remarks>
     public void StepBack(long offset)
     {
+        long? stillInHand = InHandFrom < offset ? InHandFrom : null;
         if (Buffer.ReachesBackTo(offset))
         {
-            (Position, InHandFrom) = (offset, null);
+            Position = offset;
             Version++;
         }
         else
         {
             MoveTo(offset, PositionEpoch);
         }
+
+        InHandFrom = stillInHand;
     }
 
     public void Prefer(int replica, long untilMs) => (PreferredReplica, PreferredUntilMs) = (replica, untilMs);

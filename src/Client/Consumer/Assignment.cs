@@ -36,6 +36,27 @@ internal sealed class Assignment(ClusterClient cluster, ConsumerOptions options)
             ? state
             : throw new InvalidOperationException($"{partition} is not assigned");
 
+    /// <summary>Selects the topics whose reset policy is <see cref="OffsetReset.Earliest"/> in any case.</summary>
+    public Predicate<string>? IsReadFromBeginning { get; set; }
+
+    /// <summary>Returns the policy for a partition that has never had a position.</summary>
+    public OffsetReset ResetOf(AssignedPartitionState state) =>
+        IsReadFromBeginning?.Invoke(state.Partition.Topic) == true ? OffsetReset.Earliest : options.OffsetReset;
+
+    /// <summary>Returns true if the partition's policy can skip records, which only a new group may do.</summary>
+    public bool IsResetOnlyForNewGroup(AssignedPartitionState state) =>
+        options is { GroupId: not null, ResetsKnownGroups: false }
+        && ResetOf(state) is OffsetReset.Latest or OffsetReset.ByDuration;
+
+    /// <summary>Clears a position that the log does not have, so that it is looked up again.</summary>
+    /// <returns>The policy that applies.</returns>
+    public OffsetReset ResetInvalid(AssignedPartitionState state)
+    {
+        bool skipsNothing = IsResetOnlyForNewGroup(state);
+        state.Reset(skipsNothing ? OffsetLookups.EarliestTimestamp : null);
+        return skipsNothing ? OffsetReset.Earliest : ResetOf(state);
+    }
+
     public AssignedPartitionState? Find(TopicPartition partition) => _states.GetValueOrDefault(partition);
 
     public void Assign(IEnumerable<TopicPartition> partitions)

@@ -53,6 +53,9 @@ internal sealed class ConsumerGroupClient
 
     public string? MissingTopic => IsSubscribed ? _missing.Reason : null;
 
+    /// <inheritdoc cref="GroupLoop.RebalanceWait"/>
+    public string? RebalanceWait => _loop.RebalanceWait;
+
     public TopicIdentities TopicIds { get; private set; } = TopicIdentities.None;
 
     public ReadLoop Reading => _consumer.Loop;
@@ -148,7 +151,7 @@ internal sealed class ConsumerGroupClient
             if (_assignment.Partitions.Count > 0)
             {
                 IsLeaving = true;
-                Reading.OnLeaving();
+                Reading.OnLeaving(isDisposal: false);
                 bool isLost = IsSubscribed && Metadata.GenerationId < 0;
                 await ReleaseAsync([.. _assignment.Partitions], isLost, cancellation).NoContext();
             }

@@ -10,6 +10,9 @@ namespace KRaftSharp.Client.Consumer;
 /// <summary>The options of a consumer. Each summary names Kafka's config key.</summary>
 public sealed record ConsumerOptions : ClientOptions
 {
+    private static readonly IReadOnlyList<IPartitionAssignor> DefaultAssignors =
+        [PartitionAssignors.Range, PartitionAssignors.CooperativeSticky];
+
     public ConsumerOptions()
     {
     }
@@ -35,9 +38,16 @@ public sealed record ConsumerOptions : ClientOptions
     public string? GroupRemoteAssignor { get; init; }
 
     /// <summary><c>partition.assignment.strategy</c>: the assignors of a classic group, in order of preference.
-    /// Rebalances are cooperative if all assignors are. Default: range, cooperative-sticky.</summary>
-    public IReadOnlyList<IPartitionAssignor> Assignors { get; init => field = AssignorNames.Resolve(value); } =
-        [PartitionAssignors.Range, PartitionAssignors.CooperativeSticky];
+    /// Rebalances are cooperative if all assignors are. Default: range, cooperative-sticky; in a worker only
+    /// cooperative-sticky.</summary>
+    public IReadOnlyList<IPartitionAssignor> Assignors
+    {
+        get => ConfiguredAssignors ?? DefaultAssignors;
+        init => ConfiguredAssignors = AssignorNames.Resolve(value);
+    }
+
+    /// <summary>Null unless <see cref="Assignors"/> is set.</summary>
+    internal IReadOnlyList<IPartitionAssignor>? ConfiguredAssignors { get; init; }
 
     /// <summary><c>session.timeout.ms</c>: the time without a heartbeat after which a classic group removes a member.
     /// Default: 45 s.</summary>
@@ -58,15 +68,27 @@ public sealed record ConsumerOptions : ClientOptions
     /// <summary><c>auto.commit.interval.ms</c>: the time between automatic commits. Default: 5 s.</summary>
     public TimeSpan AutoCommitInterval { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary><c>auto.offset.reset</c>: the start position when there is no valid offset. Default: latest.</summary>
-    public OffsetReset OffsetReset { get; init; } = OffsetReset.Latest;
+    /// <summary><c>auto.offset.reset</c>: the start position when there is no valid offset. Default: latest; in a
+    /// worker earliest.</summary>
+    public OffsetReset OffsetReset
+    {
+        get => ConfiguredOffsetReset ?? OffsetReset.Latest;
+        init => ConfiguredOffsetReset = value;
+    }
+
+    /// <summary>Null unless <see cref="OffsetReset"/> is set.</summary>
+    internal OffsetReset? ConfiguredOffsetReset { get; init; }
+
+    /// <summary>True if the reset policy also applies to a group that has read the topic before, as in Kafka's own
+    /// consumer. The commands of the CLI that print records behave like that one.</summary>
+    internal bool ResetsKnownGroups { get; init; }
 
     /// <summary>The non-negative duration for <see cref="OffsetReset.ByDuration"/>. As a config:
     /// <c>auto.offset.reset=by_duration:PnDTnHnMn.nS</c>.</summary>
     public TimeSpan? OffsetResetDuration { get; init; }
 
-    /// <summary><c>isolation.level</c>: the visibility of transactional records. Default: read_uncommitted.</summary>
-    public IsolationLevel IsolationLevel { get; init; } = IsolationLevel.ReadUncommitted;
+    /// <summary><c>isolation.level</c>: the visibility of transactional records. Default: read_committed.</summary>
+    public IsolationLevel IsolationLevel { get; init; } = IsolationLevel.ReadCommitted;
 
     /// <summary><c>fetch.min.bytes</c>: the amount of data that a fetch waits for. Default: 1 byte.</summary>
     public int FetchMinBytes { get; init; } = 1;
@@ -114,8 +136,8 @@ public sealed record ConsumerOptions : ClientOptions
     /// <summary>Creates default options with the cluster, login and timeouts of another client.</summary>
     public static ConsumerOptions FromClient(ClientOptions shared) => new(shared);
 
-    /// <summary>Creates options from Kafka's consumer properties, with Kafka's keys, units, defaults and
-    /// errors.</summary>
+    /// <summary>Creates options from Kafka's consumer properties, with Kafka's keys, units and errors. The
+    /// defaults are Kafka's too, except for <c>isolation.level</c>.</summary>
     /// <remarks>Ignored and unknown keys are logged as warnings. Add interceptors and custom assignors in a <c>with</c>
     /// expression.</remarks>
     /// <exception cref="KafkaConfigException">A value is invalid, <c>bootstrap.servers</c> is missing, or two values
@@ -129,6 +151,11 @@ public sealed record ConsumerOptions : ClientOptions
         options.Validate();
         return options;
     }
+
+    /// <summary>Returns a copy with other defaults, for a library that builds on the consumer. An option that the
+    /// application has set keeps its value.</summary>
+    public ConsumerOptions WithDefaults(OffsetReset offsetReset, IReadOnlyList<IPartitionAssignor> assignors) =>
+        this with { OffsetReset = ConfiguredOffsetReset ?? offsetReset, Assignors = ConfiguredAssignors ?? assignors };
 
     internal MembershipOptions ToMembership(Prng random) => new(this, random)
     {

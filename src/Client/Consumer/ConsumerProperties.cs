@@ -18,7 +18,7 @@ internal static class ConsumerProperties
 
     public static ConsumerOptions Read(PropertyReader reader, ConsumerOptions defaults)
     {
-        (OffsetReset reset, TimeSpan? back) = ReadReset(reader, defaults);
+        (OffsetReset? reset, TimeSpan? back) = ReadReset(reader, defaults);
         string? groupId = reader.Text("group.id") ?? defaults.GroupId;
         ConsumerOptions options = ClientProperties.Read(reader, defaults) with
         {
@@ -31,17 +31,17 @@ internal static class ConsumerProperties
                 ? GroupProtocol.Consumer
                 : GroupProtocol.Classic,
             GroupRemoteAssignor = reader.Text("group.remote.assignor") ?? defaults.GroupRemoteAssignor,
-            Assignors = ReadAssignors(reader, defaults),
+            ConfiguredAssignors = ReadAssignors(reader, defaults),
             SessionTimeout = reader.IntMs("session.timeout.ms", defaults.SessionTimeout, int.MinValue),
             HeartbeatInterval = reader.IntMs("heartbeat.interval.ms", defaults.HeartbeatInterval, int.MinValue),
             MaxPollInterval = reader.IntMs("max.poll.interval.ms", defaults.MaxPollInterval, min: 1),
             EnableAutoCommit = reader.Bool("enable.auto.commit", defaults.EnableAutoCommit && groupId is not null),
             AutoCommitInterval = reader.IntMs("auto.commit.interval.ms", defaults.AutoCommitInterval),
             ExpectsOffsetStore = bool.TryParse(reader.Peek("enable.auto.offset.store"), out bool stores) && !stores,
-            OffsetReset = reset,
+            ConfiguredOffsetReset = reset,
             OffsetResetDuration = back,
             IsolationLevel = reader.OneOf(
-                "isolation.level", "read_uncommitted", "read_committed", "read_uncommitted") == "read_committed"
+                "isolation.level", "read_committed", "read_committed", "read_uncommitted") == "read_committed"
                 ? IsolationLevel.ReadCommitted
                 : IsolationLevel.ReadUncommitted,
             FetchMinBytes = reader.Int("fetch.min.bytes", defaults.FetchMinBytes, min: 0),
@@ -76,13 +76,13 @@ internal static class ConsumerProperties
         }
     }
 
-    private static (OffsetReset Reset, TimeSpan? Back) ReadReset(PropertyReader reader, ConsumerOptions defaults)
+    private static (OffsetReset? Reset, TimeSpan? Back) ReadReset(PropertyReader reader, ConsumerOptions defaults)
     {
         string? text = reader.Text("auto.offset.reset");
         switch (text?.ToLowerInvariant())
         {
             case null:
-                return (defaults.OffsetReset, defaults.OffsetResetDuration);
+                return (defaults.ConfiguredOffsetReset, defaults.OffsetResetDuration);
             case "latest" or "largest" or "end": // Kafka's value, then librdkafka's
                 return (OffsetReset.Latest, null);
             case "earliest" or "smallest" or "beginning":
@@ -121,11 +121,11 @@ internal static class ConsumerProperties
         }
     }
 
-    private static IReadOnlyList<IPartitionAssignor> ReadAssignors(PropertyReader reader, ConsumerOptions defaults)
+    private static IReadOnlyList<IPartitionAssignor>? ReadAssignors(PropertyReader reader, ConsumerOptions defaults)
     {
         if (!reader.Has("partition.assignment.strategy"))
         {
-            return defaults.Assignors;
+            return defaults.ConfiguredAssignors;
         }
 
         IPartitionAssignor[] assignors = [.. reader.List("partition.assignment.strategy").Select(AssignorNames.Find)];

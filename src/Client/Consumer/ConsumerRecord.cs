@@ -69,6 +69,10 @@ public sealed class ConsumerRecord
 
     public IReadOnlyList<RecordHeader> Headers { get; }
 
+    /// <summary>The attempt and the deadline of a worker's call for this record. The worker sets it before each call.
+    /// Otherwise it is a first attempt without a deadline.</summary>
+    public HandlerCall Call { get => field ?? HandlerCall.First; set; }
+
     /// <summary>The timestamp type of the batch. Only a share consumer sets it.</summary>
     internal TimestampType TimestampType { get; init; }
 

@@ -34,8 +34,8 @@ public static class ConsumerStreams
 
     /// <summary>Streams the result of each non-empty poll. The stream disposes a result when the next is
     /// requested.</summary>
-    /// <remarks>The whole result that the loop's body has received counts as processed, even if the body throws, unless
-    /// the token is cancelled.</remarks>
+    /// <remarks>A result counts as processed when the next is requested, or at <c>CommitAsync</c> or <c>CloseAsync</c>.
+    /// Disposing the consumer does not commit it.</remarks>
     /// <exception cref="KafkaException">See <see cref="KafkaConsumer.PollAsync"/>.</exception>
     /// <exception cref="InvalidOperationException">Nothing is subscribed or assigned, or another stream is open.
     /// </exception>
@@ -45,8 +45,8 @@ public static class ConsumerStreams
 
     /// <summary>Streams single records. Each step counts as a poll. The position follows the last yielded record, so
     /// unread records are neither committed nor lost when the caller stops.</summary>
-    /// <remarks>The record that the loop's body has received counts as processed, even if the body throws, unless the
-    /// token is cancelled. <see cref="ConsumeAsync"/> repeats a record whose work has failed.</remarks>
+    /// <remarks>A record counts as processed when the next is requested, or at <c>CommitAsync</c> or <c>CloseAsync</c>.
+    /// Disposing the consumer does not commit it.</remarks>
     /// <exception cref="KafkaException">See <see cref="KafkaConsumer.PollAsync"/>.</exception>
     /// <exception cref="InvalidOperationException">Nothing is subscribed or assigned, or another stream is open.
     /// </exception>
@@ -78,19 +78,10 @@ public static class ConsumerStreams
             using FetchedRecords fetched = await consumer.PollAsync(PollTime, cancellation).NoContext();
             if (fetched.Partitions.Count > 0)
             {
-                SetInHand(fetched, isInHand: true);
                 yield return fetched;
                 loop.OnBodyEnded();
-                SetInHand(fetched, isInHand: false);
+                loop.Finish();
             }
-        }
-    }
-
-    private static void SetInHand(FetchedRecords fetched, bool isInHand)
-    {
-        foreach (PartitionRecords slice in fetched.Partitions)
-        {
-            slice.State.InHandFrom = isInHand && slice.IsCurrent ? slice.FirstOffset : null;
         }
     }
 
@@ -103,6 +94,7 @@ public static class ConsumerStreams
         do
         {
             using FetchedRecords fetched = await consumer.PollAsync(onlyPoll ?? PollTime, cancellation).NoContext();
+            loop.Finish(); // the cursor hands out one record at a time
             RecordCursor cursor = new(fetched);
             consumer.ScheduleStep();
             while (cursor.Next() is { } record)

@@ -237,13 +237,13 @@ internal sealed class Fetches(
             case ErrorCode.OffsetOutOfRange when isFollowers:
                 state.Prefer(-1, 0); // the follower may lag, so ask the leader
                 return null;
-            case ErrorCode.OffsetOutOfRange when options.OffsetReset == OffsetReset.None:
+            case ErrorCode.OffsetOutOfRange when assignment.ResetOf(state) == OffsetReset.None:
                 assignment.Fail(partition, part.ErrorCode, $"offset {target.Offset} is out of range");
                 state.RetryAtMs = long.MaxValue;
                 return null;
             case ErrorCode.OffsetOutOfRange:
-                ConsumerLogMessages.OffsetOutOfRange(_logger, partition, target.Offset, options.OffsetReset);
-                state.Reset(timestamp: null);
+                OffsetReset reset = assignment.ResetInvalid(state);
+                ConsumerLogMessages.OffsetOutOfRange(_logger, partition, target.Offset, reset);
                 return null;
             case var error when ErrorRules.RepeatsRead(error):
                 state.Prefer(-1, 0);

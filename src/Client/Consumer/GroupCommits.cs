@@ -33,10 +33,13 @@ internal sealed class GroupCommits
         _inbox = inbox;
         _logger = options.Loggers.CreateLogger(ClientLogMessages.ConsumerCategory);
         _offsets = new GroupOffsetClient(cluster, options.GroupId!);
+        Starts = new FirstStarts(cluster, _offsets);
         _dueMs = cluster.Runtime.NowMs + (long)options.AutoCommitInterval.TotalMilliseconds;
     }
 
     public CoordinatorLink Link => _offsets.Link;
+
+    public FirstStarts Starts { get; }
 
     /// <summary>The time of the next automatic commit; long.MaxValue if there is none.</summary>
     public long DueMs => _options.EnableAutoCommit && !_isCommitting ? _dueMs : long.MaxValue;
@@ -86,7 +89,9 @@ internal sealed class GroupCommits
         string group = _options.GroupId!;
         try
         {
-            await SendUntilSettledAsync(offsets, deadlineMs, cancellation).NoContext();
+            var completed = await Starts.CompleteAsync(offsets, group, deadlineMs, cancellation).NoContext();
+            await SendUntilSettledAsync(completed, deadlineMs, cancellation).NoContext();
+            Starts.OnCommitted(offsets.Keys);
             Measure(error: null);
         }
         catch (KafkaException error)

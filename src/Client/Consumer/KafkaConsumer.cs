@@ -59,6 +59,7 @@ public sealed class KafkaConsumer : IAsyncDisposable, IDisposable
             : new ConsumerGroupClient(this, _cluster, options, _assignment, _inbox);
         _lookups = new OffsetLookups(_cluster, options, _assignment, _inbox)
         {
+            Starts = _group?.Commits.Starts,
             Committed = _group is not { } group
                 ? null
                 : partitions => group.Commits.CommittedAsync(partitions, DeadlineMs(), CancellationToken.None),
@@ -86,9 +87,9 @@ public sealed class KafkaConsumer : IAsyncDisposable, IDisposable
     /// <exception cref="InvalidOperationException">The consumer has no group id.</exception>
     public ConsumerGroupMetadata GroupMetadata => Group.Identity;
 
-    /// <summary>A partition, topic or coordinator that the consumer keeps trying, with its error; null if there is
-    /// none. Any thread can read it.</summary>
-    public string? WaitReason => _cluster.Waits.Reason ?? _group?.MissingTopic;
+    /// <summary>A partition, topic or coordinator that the consumer keeps trying, with its error, or a rebalance that
+    /// takes unusually long; null if there is none. Any thread can read it.</summary>
+    public string? WaitReason => _cluster.Waits.Reason ?? _group?.MissingTopic ?? _group?.RebalanceWait;
 
     internal ReadLoop Loop { get; }
 
@@ -154,6 +155,10 @@ public sealed class KafkaConsumer : IAsyncDisposable, IDisposable
         _assignment.Assign(partitions);
     }
 
+    /// <summary>Selects the topics to which <see cref="OffsetReset.Earliest"/> applies, whatever the options say.
+    /// A partition with a valid committed offset still continues there.</summary>
+    public void ReadFromBeginning(Predicate<string> topics) => _assignment.IsReadFromBeginning = topics;
+
     /// <summary>Sets the offset of the next record to read.</summary>
     /// <exception cref="InvalidOperationException">The partition is not assigned.</exception>
     public void Seek(TopicPartition partition, long offset) => _assignment[partition].MoveTo(offset, epoch: -1);
@@ -202,6 +207,8 @@ public sealed class KafkaConsumer : IAsyncDisposable, IDisposable
 
     /// <summary>Returns up to <see cref="ConsumerOptions.MaxPollRecords"/> records, or none after the timeout. Records
     /// from earlier polls count as processed. Dispose the result.</summary>
+    /// <remarks>Disposing the consumer does not commit the records of its last poll, but <c>CloseAsync</c> does.
+    /// </remarks>
     /// <exception cref="KafkaException">A partition is missing, unauthorized or corrupt; it has no valid position and
     /// the policy is <see cref="OffsetReset.None"/>; or the group membership failed.</exception>
     public ValueTask<FetchedRecords> PollAsync(TimeSpan timeout, CancellationToken cancellation = default) =>
@@ -256,6 +263,7 @@ public sealed class KafkaConsumer : IAsyncDisposable, IDisposable
                 _assignment.RefreshIfNeeded(nowMs, _inbox, ref nextMs); // last: the calls above may need metadata
                 if (fetched.Partitions.Count > 0 || nowMs >= deadlineMs)
                 {
+                    Loop.Hold(fetched);
                     return ReportConsumed(fetched);
                 }
 
@@ -345,14 +353,22 @@ public sealed class KafkaConsumer : IAsyncDisposable, IDisposable
     public ValueTask<TopicView> TopicAsync(string topic, CancellationToken cancellation = default) =>
         _cluster.CurrentTopicAsync(topic, DeadlineMs(), cancellation);
 
-    /// <summary>Closes the consumer. A static member stays in its group until its session expires.</summary>
-    public ValueTask DisposeAsync() => CloseAsync(leavesGroup: _options.GroupInstanceId is null);
+    /// <summary>Like <see cref="CloseAsync()"/>, but does not commit the record, batch or poll that the application has
+    /// received last, because an exception may have interrupted its work.</summary>
+    public ValueTask DisposeAsync()
+    {
+        Loop.OnLeaving(isDisposal: true);
+        return CloseAsync();
+    }
 
     /// <summary>Like <see cref="DisposeAsync"/>, but blocks.</summary>
     public void Dispose() => DisposeAsync().AsTask().GetAwaiter().GetResult();
 
     /// <summary>Commits if auto commit is enabled, revokes the partitions and closes all connections. It waits for the
-    /// cluster for at most 30 s.</summary>
+    /// cluster for at most 30 s. A static member stays in its group until its session expires.</summary>
+    public ValueTask CloseAsync() => CloseAsync(leavesGroup: _options.GroupInstanceId is null);
+
+    /// <summary>Like <see cref="CloseAsync()"/>, and chooses whether the member leaves its group.</summary>
     /// <param name="leavesGroup">True to leave the group. With false, the group waits until the session expires
     /// (KIP-1092), and a static KIP-848 member announces a temporary leave.</param>
     public ValueTask CloseAsync(bool leavesGroup) => CloseAsync(leavesGroup, CloseTimeout);

@@ -17,6 +17,9 @@ internal sealed class OffsetLookups(
         Committed
     { get; init; }
 
+    /// <summary>Null without a group.</summary>
+    public FirstStarts? Starts { get; init; }
+
     /// <summary>True when the leader has changed since the position was validated.</summary>
     public static bool NeedsValidation(AssignedPartitionState state, PartitionView view) =>
         state.FetchEpoch >= 0 && view.LeaderEpoch > state.ValidatedEpoch && view.LeaderEpoch > state.FetchEpoch;
@@ -40,7 +43,10 @@ internal sealed class OffsetLookups(
             }
             else if (state.Position < 0 && state.AwaitsCommitted)
             {
-                uncommitted.Add(state);
+                if (CanLookUpCommits(state))
+                {
+                    uncommitted.Add(state);
+                }
             }
             else if (state.Position < 0)
             {
@@ -71,7 +77,7 @@ internal sealed class OffsetLookups(
         {
             uncommitted.ForEach(state => state.IsLookupInFlight = true);
             inbox.Expect(
-                committed([.. uncommitted.Select(state => state.Partition)]),
+                committed(PartitionsToLookUp(uncommitted)),
                 (found, failure) => HandleCommitted(uncommitted, found, failure));
         }
     }
@@ -88,6 +94,19 @@ internal sealed class OffsetLookups(
         list.Add(state);
     }
 
+    // Whether a group is new depends on the commits of all partitions of the topic, so those must be known.
+    private bool CanLookUpCommits(AssignedPartitionState state) =>
+        !assignment.IsResetOnlyForNewGroup(state) || assignment.LeaderOf(state) is not null;
+
+    private TopicPartition[] PartitionsToLookUp(List<AssignedPartitionState> states)
+    {
+        IEnumerable<TopicPartition> wholeTopics =
+            from topic in states.Where(assignment.IsResetOnlyForNewGroup).Select(it => it.Partition.Topic).Distinct()
+            from partition in cluster.View.Topics.GetValueOrDefault(topic)?.Partitions ?? []
+            select new TopicPartition(topic, partition.Index);
+        return [.. states.Select(state => state.Partition).Union(wholeTopics)];
+    }
+
     private long? TimestampFor(AssignedPartitionState state)
     {
         if (state.LookUpTimestamp is { } wanted)
@@ -95,14 +114,14 @@ internal sealed class OffsetLookups(
             return wanted;
         }
 
-        if (options.OffsetReset == OffsetReset.None)
+        if (assignment.ResetOf(state) == OffsetReset.None)
         {
             assignment.Fail(state.Partition, ErrorCode.OffsetOutOfRange, "no offset, and auto.offset.reset is none");
             state.RetryAtMs = long.MaxValue;
             return null;
         }
 
-        return options.OffsetReset switch
+        return assignment.ResetOf(state) switch
         {
             OffsetReset.Earliest => EarliestTimestamp,
             // Never send a negative timestamp: ListOffsets reads those as special values, such as -1 for the end.
@@ -175,6 +194,7 @@ internal sealed class OffsetLookups(
         List<AssignedPartitionState> states, IReadOnlyDictionary<TopicPartition, OffsetAndMetadata>? found,
         KafkaException? failure)
     {
+        HashSet<string> readBefore = [.. found?.Keys.Select(partition => partition.Topic) ?? []];
         foreach (AssignedPartitionState state in states)
         {
             state.IsLookupInFlight = false;
@@ -190,9 +210,18 @@ internal sealed class OffsetLookups(
             {
                 state.MoveTo(committed.Offset, committed.LeaderEpoch);
             }
-            else
+            else if (!assignment.IsResetOnlyForNewGroup(state))
             {
                 state.AwaitsCommitted = false; // no commit, so the reset policy applies
+            }
+            else if (readBefore.Contains(state.Partition.Topic) || Starts!.IsAddedLater(state.Partition))
+            {
+                state.Reset(EarliestTimestamp);
+            }
+            else
+            {
+                state.AwaitsCommitted = false;
+                Starts.Begin(state.Partition.Topic, TimestampFor(state)!.Value);
             }
         }
     }
@@ -259,7 +288,7 @@ internal sealed class OffsetLookups(
         }
 
         // An unclean election truncated consumed records. Resume at the point of divergence.
-        if (options.OffsetReset == OffsetReset.None)
+        if (assignment.ResetOf(state) == OffsetReset.None)
         {
             assignment.Fail(
                 state.Partition, ErrorCode.OffsetOutOfRange,
@@ -268,7 +297,7 @@ internal sealed class OffsetLookups(
         }
         else if (endOffset < 0)
         {
-            state.Reset(timestamp: null);
+            assignment.ResetInvalid(state);
         }
         else
         {

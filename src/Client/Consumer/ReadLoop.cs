@@ -1,19 +1,28 @@
 namespace KRaftSharp.Client.Consumer;
 
-/// <summary>The state of the application's loop over a consumer. When the loop ends, it decides whether the record or
-/// batch that the body was working on, the one "in hand", counts as processed.</summary>
+/// <summary>The state of the application's loop over a consumer. It decides whether the record, batch or poll that the
+/// application has received last, the one "in hand", counts as processed.</summary>
 /// <remarks>Say the loop has handed out offset 7, and then ends. If the application has not processed that record, a
 /// commit of 8 loses it. A handler shows its failure by throwing, and the position returns to 7. But <c>await
-/// foreach</c> ends in the same way for a break and for an exception, so there only a cancelled token shows that work
-/// was cut short. docs/internals/client.md has the table of all cases.</remarks>
+/// foreach</c> ends in the same way for a break and for an exception, so the record stays in hand until the application
+/// reads on, commits or closes. docs/internals/client.md has the table of all cases.</remarks>
 internal sealed class ReadLoop(Assignment assignment, bool commitsAutomatically) : IDisposable
 {
     private readonly ExclusiveUse _use = new("ReadAsync loop");
     private ExclusiveUse.Scope _scope;
     private CancellationToken _cancellation;
+    private IReadOnlyList<PartitionRecords> _polled = [];
     private bool _hasHandler;
-    private bool _hasBodyEnded;
-    private bool _awaitsPoll;
+    private Ending _ending;
+
+    /// <summary>How the last stream has ended, until the application reads on.</summary>
+    private enum Ending
+    {
+        None,
+        Left,
+        CancelledInBody,
+        CancelledAfterBody,
+    }
 
     /// <summary>True if automatic commits must leave out the records in hand.</summary>
     public bool HoldsBack => _hasHandler || _cancellation.IsCancellationRequested;
@@ -22,8 +31,29 @@ internal sealed class ReadLoop(Assignment assignment, bool commitsAutomatically)
     {
         _scope = _use.Enter();
         OnPoll();
-        (_hasHandler, _cancellation, _hasBodyEnded) = (hasHandler, cancellation, false);
+        (_hasHandler, _cancellation) = (hasHandler, cancellation);
         return this;
+    }
+
+    /// <summary>Notes that the application receives the result of a poll.</summary>
+    public void Hold(FetchedRecords fetched)
+    {
+        _polled = fetched.Partitions;
+        for (int i = 0; i < _polled.Count; i++)
+        {
+            _polled[i].State.InHandFrom = _polled[i].IsCurrent ? _polled[i].FirstOffset : null;
+        }
+    }
+
+    /// <summary>Counts the result of the last poll as processed.</summary>
+    public void Finish()
+    {
+        for (int i = 0; i < _polled.Count; i++)
+        {
+            _polled[i].State.InHandFrom = null;
+        }
+
+        _polled = [];
     }
 
     /// <summary>Ends the loop if its token was cancelled during the body, which may have skipped its work.</summary>
@@ -31,48 +61,54 @@ internal sealed class ReadLoop(Assignment assignment, bool commitsAutomatically)
     {
         if (!_hasHandler && _cancellation.IsCancellationRequested)
         {
-            _hasBodyEnded = true;
+            _ending = Ending.CancelledAfterBody;
             _cancellation.ThrowIfCancellationRequested();
         }
     }
 
-    /// <summary>Decides about the records that a cancelled loop has left in hand, when the application reads on. They
-    /// come again only if commits are automatic and the body did not run to its end.</summary>
+    /// <summary>Counts the records in hand as processed, because the application reads on. They come again only if
+    /// commits are automatic and a cancellation has cut the body of a loop short.</summary>
     public void OnPoll()
     {
-        if (_awaitsPoll)
+        if (_ending != Ending.None)
         {
-            EmptyHand(repeats: commitsAutomatically && !_hasBodyEnded);
+            EmptyHand(repeats: commitsAutomatically && _ending == Ending.CancelledInBody);
         }
+
+        Finish();
     }
 
-    /// <summary>Moves the positions back to the records that a cancelled loop has left in hand, before the consumer
-    /// leaves its group. A rebalance listener usually commits the positions then, and would otherwise commit records
-    /// that may be unprocessed. The positions stay if commits are manual and the body ran to its end.</summary>
-    public void OnLeaving()
+    /// <summary>Decides about the records in hand before the consumer leaves its group. The positions move back if
+    /// those records may be unprocessed, because the last commit and most rebalance listeners store the positions.
+    /// </summary>
+    /// <param name="isDisposal">True for <c>Dispose</c>, which also runs after an exception.</param>
+    public void OnLeaving(bool isDisposal) => EmptyHand(repeats: _ending switch
     {
-        if (_awaitsPoll)
-        {
-            EmptyHand(repeats: commitsAutomatically || !_hasBodyEnded);
-        }
-    }
+        Ending.CancelledAfterBody => commitsAutomatically,
+        Ending.CancelledInBody => true,
+        _ => isDisposal || HoldsBack,
+    });
 
-    /// <summary>Ends the loop. If a stream was cancelled, the positions stay for now, so that an explicit commit
-    /// includes every record that the application has received.</summary>
+    /// <summary>Ends the loop. After a stream, the positions stay for now, so that an explicit commit includes every
+    /// record that the application has received.</summary>
     public void Dispose()
     {
-        _awaitsPoll = !_hasHandler && _cancellation.IsCancellationRequested;
-        if (!_awaitsPoll)
+        if (_hasHandler)
         {
-            EmptyHand(repeats: _hasHandler);
+            EmptyHand(repeats: true);
+        }
+        else if (_ending == Ending.None)
+        {
+            _ending = _cancellation.IsCancellationRequested ? Ending.CancelledInBody : Ending.Left;
         }
 
+        (_hasHandler, _cancellation) = (false, default);
         _scope.Dispose();
     }
 
     private void EmptyHand(bool repeats)
     {
-        _awaitsPoll = false;
+        (_ending, _polled) = (Ending.None, []);
         foreach (AssignedPartitionState state in assignment.States)
         {
             if (repeats && state.InHandFrom is { } offset)

@@ -12,7 +12,7 @@ namespace KRaftSharp.Client.Metadata;
 internal sealed class BrokerRace(
     List<BrokerAddress> candidates, Func<BrokerAddress, Task<BrokerResponse>> send, TimeProvider? time) : IDisposable
 {
-    public static readonly TimeSpan HeadStart = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan HeadStart = TimeSpan.FromSeconds(1);
 
     private readonly List<(BrokerAddress Address, Task<BrokerResponse> Response)> _open = [];
     private int _next;

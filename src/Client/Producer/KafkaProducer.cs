@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using KRaftSharp.Client.Configuration;
 using KRaftSharp.Client.Diagnostics;
 using KRaftSharp.Client.Metadata;
 using KRaftSharp.Client.Network;

@@ -21,6 +21,7 @@ internal static class FinalReader
             BootstrapServers = bootstrap,
             ClientId = "final",
             OffsetReset = OffsetReset.Earliest,
+            IsolationLevel = IsolationLevel.ReadUncommitted,
         });
         TopicPartition[] all = [.. Enumerable.Range(0, partitions).Select(id => new TopicPartition(topic, id))];
         Dictionary<TopicPartition, long> starts = Offsets(await consumer.BeginningOffsetsAsync(all));

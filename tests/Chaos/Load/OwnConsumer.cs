@@ -24,6 +24,7 @@ internal sealed class OwnConsumer(
             GroupProtocol = protocol,
             EnableAutoCommit = false,
             OffsetReset = OffsetReset.Earliest,
+            IsolationLevel = IsolationLevel.ReadUncommitted,
             SessionTimeout = TimeSpan.FromSeconds(10),
         });
         consumer.Subscribe(topic, this);

@@ -43,7 +43,6 @@ public sealed class BatchWorkerTests : WorkerHost
         await StartAsync("MaxBatchSize=7", LongWait);
 
         await UntilCommittedAsync(7);
-        await UntilCommittedAsync(1, topic: "t.g.retry-1");
         Assert.Equal(["1 2", "3 4", "5"], Batches);
         Assert.Equal(["unreadable", "bad"], (await Cluster.ReadAllAsync("t.g.dlq")).Select(it => it.Value));
     }

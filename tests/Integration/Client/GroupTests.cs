@@ -87,6 +87,7 @@ public sealed class GroupTests
                 read.Add(Encoding.UTF8.GetString(record.Value!.Value.Span));
                 if (++count == max)
                 {
+                    await consumer.CommitAsync();
                     break;
                 }
             }

@@ -7,6 +7,7 @@ using KRaftSharp.Client.Producer;
 using KRaftSharp.Client.Sharing;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
+using KRaftSharp.Protocol.Records;
 using KRaftSharp.Testing;
 using KRaftSharp.Tests.Integration.Tool;
 using Microsoft.Extensions.Configuration;
@@ -27,6 +28,7 @@ public sealed class QueueRetryTests : IAsyncLifetime
     private KafkaAdmin _admin = null!;
     private Func<Call, CancellationToken, Task> _handle = FailOnce;
     private Func<int, RecordErrorAction?> _action = _ => null;
+    private bool _hasOrdinaryWorker;
 
     public async ValueTask InitializeAsync()
     {
@@ -86,7 +88,7 @@ public sealed class QueueRetryTests : IAsyncLifetime
         await _cluster.Group("g").CaughtUpAsync();
         TestRecord letter = Assert.Single(await _cluster.ReadAllAsync("t.g.dlq"));
         Assert.Equal("fatal", letter.Value);
-        Assert.Contains("may end its process", letter.Header(DeadLetterHeaders.Message));
+        Assert.Contains("the process has ended 4 times", letter.Header(DeadLetterHeaders.Message));
         Assert.Equal(["1 2 3 4 5", "1 2 3 4", "1 2"], ((string[])["fatal", "slow", "quick"]).Select(AttemptsOf));
     }
 
@@ -112,6 +114,87 @@ public sealed class QueueRetryTests : IAsyncLifetime
         end.SetResult();
         await _cluster.Group("g").CaughtUpAsync();
         Assert.Equal("3", AttemptsOf("late"));
+    }
+
+    [Theory]
+    [InlineData(2, 0)]
+    [InlineData(3, 1)]
+    public async Task NewJob_ArrivesAfterCrashesAtAnIdleWorker_IsSetAsideOnlyForItsLastCall(int crashes, int copies)
+    {
+        await ProduceAsync("late");
+        await using (KafkaShareConsumer crashing =
+            _cluster.CreateShareConsumer(new() { GroupId = "g", AcknowledgementMode = AcknowledgementMode.Explicit }))
+        {
+            crashing.Subscribe("t");
+            for (int i = 1; i < crashes; i++)
+            {
+                ConsumerRecord job = Assert.Single(await crashing.AcquireAsync(1, Wait.Timeout));
+                crashing.Acknowledge(job, AcknowledgeType.Release);
+            }
+
+            Assert.Single(await crashing.AcquireAsync(1, Wait.Timeout));
+        }
+
+        await StartAsync();
+
+        await UntilCalledAsync("late", attempt: crashes + 1);
+        Assert.Equal(copies, (await _cluster.ReadAllAsync("t.g.retry-1")).Count);
+    }
+
+    [Fact]
+    public async Task Suspect_AnotherWorkerOfItsHostRunsACall_WaitsForItAndThenBlocksThatWorker()
+    {
+        TaskCompletionSource first = new();
+        TaskCompletionSource suspect = new();
+        _handle = (call, _) => call.Job == "suspect" ? suspect.Task : first.Task;
+        _hasOrdinaryWorker = true;
+        await _cluster.ProduceAsync("other", null, "first");
+        await _cluster.ProduceAsync("other", null, "second");
+        IHost host = await StartAsync();
+        await UntilCalledAsync("first", attempt: 1);
+        SoloGate gate = host.Services.GetServices<IHostedService>().OfType<IConsumerService>().First().State.Solo;
+
+        await ProduceCopyAsync("suspect", ("__dlq.errors.crashes", 2), (DeadLetterHeaders.DeliveryCount, 0));
+        await Wait.UntilAsync(() => gate.IsClosed);
+        Assert.Equal("", AttemptsOf("suspect"));
+        first.SetResult();
+        await UntilCalledAsync("suspect", attempt: 3);
+        Assert.Equal("", AttemptsOf("second"));
+        suspect.SetResult();
+
+        await UntilCalledAsync("second", attempt: 1);
+    }
+
+    [Fact]
+    public async Task Retry_WasDueWhileNoInstanceRan_ThatTimeDoesNotUseUpRetryFor()
+    {
+        long failedMs = _cluster.Clock.GetUtcNow().AddHours(-7).ToUnixTimeMilliseconds();
+        _handle = (call, _) => call.Attempt == 2 ? throw new TimeoutException() : Task.CompletedTask;
+        await ProduceCopyAsync(
+            "a", failedMs, ("__dlq.errors.first.failure.timestamp", failedMs), (DeadLetterHeaders.DeliveryCount, 1));
+
+        await StartAsync();
+
+        await UntilCalledAsync("a", attempt: 3);
+    }
+
+    [Fact]
+    public async Task Job_TimesOutAndThenAsksForADelay_IsRetriedOnlyAfterIt()
+    {
+        TimeSpan least = TimeSpan.FromSeconds(2);
+        ConcurrentQueue<DateTimeOffset> times = [];
+        _handle = (call, stopping) =>
+        {
+            times.Enqueue(_cluster.Clock.GetUtcNow());
+            return call.Attempt == 2 ? throw new RetryAfterException(least) : Task.Delay(Timeout.Infinite, stopping);
+        };
+        await ProduceAsync("a");
+
+        await StartAsync("HandlerTimeout=00:00:00.5");
+
+        await UntilCalledAsync("a", attempt: 3);
+        await Wait.UntilAsync(() => times.Count >= 3);
+        Assert.True(times.ElementAt(2) - times.ElementAt(1) > 0.99 * least);
     }
 
     [Fact]
@@ -348,6 +431,23 @@ public sealed class QueueRetryTests : IAsyncLifetime
         }
     }
 
+    private Task ProduceCopyAsync(string job, params (string Name, long Value)[] headers) =>
+        ProduceCopyAsync(job, _cluster.Clock.GetUtcNow().ToUnixTimeMilliseconds(), headers);
+
+    private async Task ProduceCopyAsync(string job, long timestampMs, params (string Name, long Value)[] headers)
+    {
+        await using KafkaProducer producer = _cluster.CreateProducer();
+        await producer.SendAsync(new()
+        {
+            Topic = "t.g.retry-1",
+            Value = System.Text.Encoding.UTF8.GetBytes(job),
+            TimestampMs = timestampMs,
+            Headers = [.. headers.Select(it => new RecordHeader(it.Name, Bytes($"{it.Value}")))],
+        });
+
+        static byte[] Bytes(string text) => System.Text.Encoding.UTF8.GetBytes(text);
+    }
+
     /// <summary>Cuts the last instance off, so that it commits nothing more, and starts another.</summary>
     private async Task CrashAndStartAsync(params string[] options)
     {
@@ -370,6 +470,11 @@ public sealed class QueueRetryTests : IAsyncLifetime
         builder.Services.AddSingleton<TimeProvider>(_cluster.Clock).AddScoped(_ => new Working(this, number));
         builder.Services.AddKafka("kafka").AddKafkaQueueWorker<Working>("g", "t")
             .AddHealthChecks().AddKafka(timeout: Wait.Timeout);
+        if (_hasOrdinaryWorker)
+        {
+            builder.Services.AddKafkaWorker<Working>("ordinary", "other");
+        }
+
         _hosts.Add(builder.Build());
         await _hosts[^1].StartAsync();
         return _hosts[^1];
@@ -381,7 +486,7 @@ public sealed class QueueRetryTests : IAsyncLifetime
     {
         public ValueTask HandleAsync(TypedRecord<string, string> record, CancellationToken stopping)
         {
-            Call call = new(record.Value, record.Raw.DeliveryCount!.Value, host);
+            Call call = new(record.Value, record.Raw.DeliveryCount ?? record.Call.Attempt, host);
             test._calls.Enqueue(call);
             return new(test._handle(call, stopping));
         }

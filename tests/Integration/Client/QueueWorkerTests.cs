@@ -54,7 +54,7 @@ public sealed class QueueWorkerTests : IAsyncLifetime
     {
         foreach (IHost host in _hosts)
         {
-            await host.StopAsync();
+            await WorkerHost.StopAsync(host);
             host.Dispose();
         }
 
@@ -163,7 +163,7 @@ public sealed class QueueWorkerTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Job_ArrivesForItsLastDelivery_BecomesADeadLetterWithoutACall()
+    public async Task Job_ArrivesForItsLastDeliveryWithoutHavingRunAlone_StillGetsACall()
     {
         await SetAsync("share.delivery.count.limit", "2");
         await ProduceAsync("a");
@@ -177,8 +177,9 @@ public sealed class QueueWorkerTests : IAsyncLifetime
         await StartAsync();
 
         await UntilFinishedAsync();
-        Assert.Equal(["b#1"], _calls);
-        Assert.Single(await _cluster.ReadAllAsync("t.g.dlq"));
+        await Wait.UntilAsync(() => _calls.Count == 2);
+        Assert.Equal(["a#2", "b#1"], _calls.Order());
+        Assert.Empty(await _cluster.ReadAllAsync("t.g.dlq"));
     }
 
     [Fact]

@@ -48,7 +48,7 @@ public sealed class ResilientServiceTests : IAsyncLifetime
     public async Task Retry_NotDue_PartitionContinuesAndTheRetryStaysUncommitted()
     {
         await ProduceAsync("a:bad", "a:1");
-        Worker worker = await StartAsync(delay: TimeSpan.FromHours(1));
+        Worker worker = await StartAsync(action: RecordErrorAction.RetryLater, delay: TimeSpan.FromHours(1));
 
         await UntilCommittedAsync(2);
         await worker.StopAsync(default);

@@ -48,7 +48,7 @@ public abstract class WorkerHost : IAsyncLifetime
     {
         string[] defaults =
         [
-            "RetryDelays=00:00:00", "Consumer:OffsetReset=Earliest", "Consumer:AutoCommitInterval=01:00:00",
+            "RetryDelays=00:00:00", "Consumer:AutoCommitInterval=01:00:00",
             "Consumer:RetryBackoffMs=20", "Consumer:RetryBackoffMaxMs=20", "Consumer:FetchMaxWaitMs=50",
         ];
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
@@ -57,7 +57,7 @@ public abstract class WorkerHost : IAsyncLifetime
         builder.Configuration["ConnectionStrings:kafka"] = Cluster.BootstrapServers;
         builder.Services.AddKafka("kafka").AddSingleton(this).AddKafkaWorker<Saving>("g", "t")
             .AddSingleton(new Serde<string?>(Serializers.Utf8, new Texts()))
-            .AddHealthChecks().AddKafka(timeout: Wait.Timeout);
+            .AddHealthChecks().AddKafka(timeout: Wait.Timeout).AddKafkaLiveness();
         _host = builder.Build();
         return _host.StartAsync();
     }
@@ -65,8 +65,15 @@ public abstract class WorkerHost : IAsyncLifetime
     protected async Task StopAsync()
     {
         using IHost? host = Interlocked.Exchange(ref _host, null);
-        await (host?.StopAsync() ?? Task.CompletedTask);
+        await (host is null ? Task.CompletedTask : StopAsync(host));
     }
+
+    /// <summary>Stops a host. If a worker has stopped it already, the host would throw that worker's error again.
+    /// </summary>
+    internal static Task StopAsync(IHost host) =>
+        host.Services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping.IsCancellationRequested
+            ? Task.WhenAny(host.StopAsync())
+            : host.StopAsync();
 
     protected async Task ProduceAsync(string values, int partition = 0)
     {
@@ -83,6 +90,10 @@ public abstract class WorkerHost : IAsyncLifetime
             async () => (await consumer.CommittedAsync(wanted)).Values.Any(commit => commit.Offset == offset),
             () => string.Join('|', Batches));
     }
+
+    protected async Task<HealthStatus> LivenessAsync() =>
+        (await _host!.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync(it => it.Name == "kafka-live"))
+        .Status;
 
     protected Task UntilHealthAsync(HealthStatus status, string words = "") => UntilHealthAsync(_host!, status, words);
 

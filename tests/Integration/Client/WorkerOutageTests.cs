@@ -44,6 +44,7 @@ public sealed class WorkerOutageTests : WorkerHost
         await StartAsync();
 
         await UntilHealthAsync(HealthStatus.Unhealthy, "Saving has stopped");
+        Assert.Equal(HealthStatus.Unhealthy, await LivenessAsync());
     }
 
     [Fact]
@@ -55,6 +56,7 @@ public sealed class WorkerOutageTests : WorkerHost
         await UntilHealthAsync(HealthStatus.Degraded, "t-0 offset 0 cannot be handled: no room");
         Handle = _ => throw new SchemaRegistryException(0, "no registry", new HttpRequestException());
         await UntilHealthAsync(HealthStatus.Degraded, "no registry");
+        Assert.Equal(HealthStatus.Healthy, await LivenessAsync());
 
         Handle = _ => { };
 
@@ -99,9 +101,8 @@ public sealed class WorkerOutageTests : WorkerHost
 
         await StartAsync("MaxBatchSize=4", "MaxBatchWait=01:00:00", "OutageGracePeriod=00:00:00.5");
 
-        await UntilCommittedAsync(bad, topic: "t.g.retry-1");
-        Assert.Equal(bad, (await Cluster.ReadAllAsync("t.g.dlq")).Count);
         await UntilCommittedAsync(4);
+        Assert.Equal(bad, (await Cluster.ReadAllAsync("t.g.dlq")).Count);
         Assert.Equal(values.Split(' ').Where(value => value != "bad"), Handled);
     }
 

@@ -1,7 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
 using KRaftSharp.Cli;
-using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Client.Network;
 using KRaftSharp.Protocol;

@@ -103,10 +103,16 @@ public sealed class ConsumerLoopTests
     }
 
     [Theory]
-    [InlineData(false, false, 1)]
-    [InlineData(true, false, 0)]
-    [InlineData(true, true, 1)]
-    public async Task RecordInHand_IsCommitted_UnlessOnlyACancellationEndsIt(bool cancels, bool commits, long expected)
+    [InlineData(false, "dispose", 1)]
+    [InlineData(false, "commit", 2)]
+    [InlineData(false, "close", 2)]
+    [InlineData(false, "poll", 2)]
+    [InlineData(true, "dispose", 1)]
+    [InlineData(true, "commit", 2)]
+    [InlineData(true, "close", 1)]
+    [InlineData(true, "poll", 1)]
+    public async Task SecondRecordInHand_LoopEnds_IsCommittedOnlyIfTheApplicationSaysSo(
+        bool cancels, string next, long expected)
     {
         using CancellationTokenSource stop = new();
         await using (KafkaConsumer consumer = Open(new(), First))
@@ -114,13 +120,53 @@ public sealed class ConsumerLoopTests
             await using (IAsyncEnumerator<ConsumerRecord> records = consumer.ReadAsync().GetAsyncEnumerator(stop.Token))
             {
                 await records.MoveNextAsync();
+                await records.MoveNextAsync();
                 await (cancels ? stop.CancelAsync() : Task.CompletedTask);
             }
 
-            await (commits ? consumer.CommitAsync() : Task.CompletedTask);
+            await GoOnAsync(consumer, next);
         }
 
         Assert.Equal(expected, Committed);
+    }
+
+    [Theory]
+    [InlineData(false, "dispose", 3)]
+    [InlineData(false, "commit", 6)]
+    [InlineData(false, "close", 6)]
+    [InlineData(false, "poll", 6)]
+    [InlineData(true, "dispose", 3)]
+    [InlineData(true, "close", 6)]
+    public async Task SecondPollInHand_IsCommittedOnlyIfTheApplicationSaysSo(bool isStream, string next, long expected)
+    {
+        await using (KafkaConsumer consumer = Open(new() { MaxPollRecords = 3 }, First))
+        {
+            if (isStream)
+            {
+                await using IAsyncEnumerator<FetchedRecords> batches = consumer.ReadBatchesAsync().GetAsyncEnumerator();
+                await batches.MoveNextAsync();
+                await batches.MoveNextAsync();
+            }
+            else
+            {
+                Read(consumer, polls: 2);
+            }
+
+            await GoOnAsync(consumer, next);
+        }
+
+        Assert.Equal(expected, Committed);
+    }
+
+    [Fact]
+    public void Poll_IsCopiedInPart_DisposalCommitsNoneOfIt()
+    {
+        using (KafkaConsumer consumer = Open(new() { MaxPollRecords = 3 }, First))
+        {
+            Poll(consumer).CopyWhile(record => record.Offset < 2);
+        }
+
+        Assert.Equal(0, Committed);
     }
 
     [Fact]
@@ -141,6 +187,14 @@ public sealed class ConsumerLoopTests
         _cluster.EndHeld();
         Assert.Empty(_cluster.Requests.OfType<OffsetCommitRequest>()); // none is sent late
     }
+
+    private static Task GoOnAsync(KafkaConsumer consumer, string next) => next switch
+    {
+        "commit" => consumer.CommitAsync(),
+        "close" => consumer.CloseAsync().AsTask(),
+        "poll" => consumer.PollAsync(TimeSpan.FromSeconds(1)).AsTask(),
+        _ => Task.CompletedTask,
+    };
 
     private static FetchedRecords Poll(KafkaConsumer consumer) => Now(consumer.PollAsync(TimeSpan.FromSeconds(1)));
 

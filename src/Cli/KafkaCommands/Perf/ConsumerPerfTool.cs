@@ -73,7 +73,7 @@ internal sealed class ConsumerPerfTool : KafkaCommand, IRebalanceListener
             $"{(isDetailed ? "time, threadId" : "start.time, end.time")}, data.consumed.in.MB, MB.sec, "
             + "data.consumed.in.nMsg, nMsg.sec, rebalance.time.ms, fetch.time.ms, fetch.MB.sec, fetch.nMsg.sec");
         using MetricsTable? metrics = Args.Has("print-metrics") ? new MetricsTable() : null;
-        await using KafkaConsumer consumer = KafkaConsumer.Create(Logging(ConsumerOptions.FromProperties(properties)));
+        await using KafkaConsumer consumer = KafkaConsumer.Create(Logging(KafkaConsumerDefaults.Read(properties)));
         if (Args["include"] is { } pattern)
         {
             consumer.Subscribe(KafkaText.WholeMatch(pattern), this);
@@ -108,6 +108,7 @@ internal sealed class ConsumerPerfTool : KafkaCommand, IRebalanceListener
                 }
             }
 
+            consumer.Loop.Finish(); // the close commits these records too
             if (lastRecordMs - reported.Ms >= intervalMs)
             {
                 Print($"{Now}, 0, {Current.Since(reported)}");

@@ -66,7 +66,7 @@ internal sealed class ConsoleConsumerTool : ConsoleReader
             properties["isolation.level"] = isolation;
         }
 
-        ConsumerOptions options = Logging(ConsumerOptions.FromProperties(properties));
+        ConsumerOptions options = Logging(KafkaConsumerDefaults.Read(properties));
         return ReadAsync(properties, () => ConsumeAsync(options, partition, start));
     }
 
@@ -127,6 +127,7 @@ internal sealed class ConsoleConsumerTool : ConsoleReader
                 Flush();
             }
 
+            consumer.Loop.Finish();
             CheckTimeout(done > 0 || isJoining);
         }
     }

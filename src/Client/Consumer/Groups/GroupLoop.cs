@@ -15,6 +15,9 @@ internal sealed class GroupLoop
 {
     public const string WaitSubject = "the group's coordinator";
 
+    // A normal rebalance waits for a heartbeat of each member, and for the calls that workers still run.
+    private const long LongRebalanceMs = 15_000;
+
     private readonly ClusterClient _cluster;
     private readonly IMembership _membership;
     private readonly CoordinatorLink _link;
@@ -22,6 +25,7 @@ internal sealed class GroupLoop
     private readonly AsyncSignal _signal;
     private readonly Lock _gate = new();
     private Task _running = Task.CompletedTask;
+    private long _joiningSinceMs = long.MaxValue;
     private bool _isRunning;
     private volatile bool _closed;
     private volatile Exception? _failure;
@@ -39,6 +43,12 @@ internal sealed class GroupLoop
 
     /// <summary>The topics of all members, while this member leads a classic group.</summary>
     public IReadOnlyList<string> LeaderTopics { get; private set; } = [];
+
+    /// <summary>The reason why the member waits, if a rebalance takes unusually long; otherwise null.</summary>
+    public string? RebalanceWait => _cluster.Runtime.NowMs - LongRebalanceMs > Volatile.Read(ref _joiningSinceMs)
+        ? "the group's rebalance: another member has not joined it. If that member has crashed, the wait ends with "
+            + "its session.timeout.ms"
+        : null;
 
     /// <summary>Calls the membership under the lock.</summary>
     public T Invoke<T>(Func<IMembership, T> call)
@@ -140,8 +150,10 @@ internal sealed class GroupLoop
 
     private async Task SendAsync(GroupAction.Send send)
     {
+        Volatile.Write(ref _joiningSinceMs, send.Request is JoinGroupRequest ? _cluster.Runtime.NowMs : long.MaxValue);
         (ErrorCode error, string? reason, BrokerResponse? response) = await _link.SendAsync(
             send.Request, send.Versions, send.Timeout).NoContext();
+        Volatile.Write(ref _joiningSinceMs, long.MaxValue);
         using (response)
         {
             LeaderTopics = send.Request is JoinGroupRequest ? [] : LeaderTopics;

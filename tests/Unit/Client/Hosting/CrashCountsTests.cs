@@ -37,6 +37,57 @@ public sealed class CrashCountsTests
     }
 
     [Theory]
+    [InlineData(false, 4096, "kraftsharp-crashes-1:10;")]
+    [InlineData(false, 23, "")]
+    [InlineData(true, 4096, "")]
+    public void OrdinaryWorker_MarksEachCommitButItsLast(bool isDrained, int maxLength, string metadata) =>
+        Assert.Equal(metadata, new CrashCounts().Format(commit: 10, isDrained, maxLength, countsEachCall: false));
+
+    [Fact]
+    public void OrdinaryWorker_CrashesTwiceInALongBacklog_WatchesFewRecordsAndThenMany()
+    {
+        string metadata = "kraftsharp-crashes-1:10;";
+        foreach (int watched in (int[])[100, 2000])
+        {
+            CrashCounts counts = Inherit(metadata);
+            Enumerable.Range(10, 5000).ToList().ForEach(offset => counts.OnTaken(offset, end: 5010));
+
+            Assert.Equal(watched, Enumerable.Range(10, 5000).Sum(offset => counts.Of(offset)));
+            Assert.Equal((true, false), (counts.IsRecovering(5009), counts.IsRecovering(5010)));
+            metadata = counts.Format(commit: 10, isDrained: false, Limit, countsEachCall: false);
+        }
+    }
+
+    [Fact]
+    public void OrdinaryWorker_RecordsArriveAfterTheCrash_AreNotWatched()
+    {
+        CrashCounts counts = Inherit("kraftsharp-crashes-1:10;");
+
+        counts.OnTaken(10, end: 11);
+        counts.OnTaken(11, end: 12);
+
+        Assert.Equal((1, 0), (counts.Of(10), counts.Of(11)));
+    }
+
+    [Theory]
+    [InlineData(5, 1, 0, false, false)]
+    [InlineData(5, 2, 0, true, false)]
+    [InlineData(5, 3, 0, true, false)]
+    [InlineData(5, 4, 0, true, true)]
+    [InlineData(5, 4, 4, true, false)]
+    [InlineData(5, 5, 4, true, true)]
+    [InlineData(2, 1, 0, true, false)]
+    [InlineData(2, 2, 1, true, true)]
+    public void Rule_GivesUpOnlyAfterACrashOfACallThatRanAlone(
+        int deliveries, int crashes, int unproven, bool isSuspect, bool isGivenUp)
+    {
+        CrashRule rule = new(deliveries);
+
+        Assert.Equal(isSuspect, rule.IsSuspect(crashes));
+        Assert.Equal(isGivenUp, rule.FindVerdict(crashes, unproven) is not null);
+    }
+
+    [Theory]
     [InlineData(28, "kraftsharp-crashes-1:10,9,3;")]
     [InlineData(27, "")]
     public void Counts_DoNotAllFit_HighestStay(int maxLength, string metadata)

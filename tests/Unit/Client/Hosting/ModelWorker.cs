@@ -1,12 +1,12 @@
 using System.Data.Common;
 using KRaftSharp.Client.Consumer;
 using KRaftSharp.Client.Hosting;
-using KRaftSharp.Protocol.Records;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace KRaftSharp.Tests.Unit.Client.Hosting;
 
-/// <summary>Runs one partition of a worker without a cluster. Its clock jumps over each wait.</summary>
+/// <summary>Runs one partition of a worker without a cluster. Its records have no keys, and its clock jumps over
+/// each wait.</summary>
 /// <param name="batchSize">Null for a handler of single records.</param>
 internal sealed class ModelWorker(int? batchSize) : TimeProvider
 {
@@ -55,7 +55,7 @@ internal sealed class ModelWorker(int? batchSize) : TimeProvider
         using PendingRecords pending = new(new(runner, 1, System), new("t", null, "retry", "dlq"), options);
         for (int offset = 0; offset < count; offset++)
         {
-            pending.Add(new(new("t", 0), new RecordView { Offset = offset }, 0));
+            pending.Add(new("t", 0, offset));
         }
 
         pending.Dispatch();

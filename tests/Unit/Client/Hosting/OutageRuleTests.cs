@@ -198,7 +198,8 @@ public sealed class OutageRuleTests
             (new AggregateException(new TransientError(), full), RecordErrorAction.Pause),
             (new TaskCanceledException("", new TimeoutException()), Judged),
             (new HttpRequestException("", null, HttpStatusCode.ServiceUnavailable), Judged),
-            (new HttpRequestException("", null, HttpStatusCode.NotFound), RecordErrorAction.RetryLater),
+            (new HttpRequestException("", null, HttpStatusCode.NotFound), RecordErrorAction.RetryInOrder),
+            (new RetryAfterException(Second, new TimeoutException()), RecordErrorAction.RetryInOrder),
             (new RecordDeserializationException("", new TransientError()), Judged),
             (new RecordDeserializationException("", new TimeoutException()), RecordErrorAction.DeadLetter),
         ];

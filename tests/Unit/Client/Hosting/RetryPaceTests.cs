@@ -58,6 +58,17 @@ public sealed class RetryPaceTests : IDisposable
     }
 
     [Fact]
+    public void Copies_BecameOverdueWhileNoInstanceRan_AreSpreadLikeOthers()
+    {
+        Task[] copies = Add(1000, ageMs: 9 * DelayMs, readableSinceMs: _time.NowMs);
+
+        _time.Advance(DelayMs / 2);
+        Assert.InRange(Started(copies), 500, 501);
+        _time.Advance(DelayMs / 2);
+        Assert.Equal(1000, Started(copies));
+    }
+
+    [Fact]
     public void Copies_AreTakenAwayByARebalance_NoLongerHurryTheOthers()
     {
         using CancellationTokenSource closed = new();
@@ -74,7 +85,7 @@ public sealed class RetryPaceTests : IDisposable
     public void LastCalls_RetryForEndsBeforeTheDelay_AreDueThenAndSpreadOverATenthOfIt()
     {
         FailureNote note = new(new TimeoutException(), 3, _time.NowMs - 50_000) { LastCallMs = _time.NowMs };
-        RecordHeader[] headers = [.. note.QueueHeaders().Select(it => Header(it.Name, it.Value))];
+        RecordHeader[] headers = [.. note.OptionalHeaders().Select(it => Header(it.Name, it.Value))];
         ConsumerRecord copy = new("t.g.retry-3", headers: headers, timestampMs: _time.NowMs - 20_000);
         Assert.Equal(TimeSpan.Zero, _stage.RemainingDelay(copy, _time));
 
@@ -91,10 +102,11 @@ public sealed class RetryPaceTests : IDisposable
     private static int Started(Task[] copies) => copies.Count(copy => copy.IsCompletedSuccessfully);
 
     private Task[] Add(
-        int count, long ageMs = DelayMs, RecordHeader[]? headers = null, CancellationToken cancellation = default) =>
+        int count, long ageMs = DelayMs, RecordHeader[]? headers = null, long readableSinceMs = 0,
+        CancellationToken cancellation = default) =>
     [
         .. from _ in Enumerable.Range(0, count)
            let copy = new ConsumerRecord("retry", 0, _offset++, headers: headers, timestampMs: _time.NowMs - ageMs)
-           select _pace.WaitAsync(copy, cancellation),
+           select _pace.WaitAsync(copy, _stage.OverdueMs(copy, readableSinceMs), cancellation),
     ];
 }

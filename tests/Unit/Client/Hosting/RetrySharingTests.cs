@@ -36,6 +36,17 @@ public sealed class RetrySharingTests
         Assert.All(owned.Values, partitions => Assert.Single(partitions));
     }
 
+    [Fact]
+    public void SmallTopics_OfAnOrdinaryWorker_GiveNoInstanceTwoPartitionsOfOne()
+    {
+        List<TopicPartition> all =
+            [.. Topics.SelectMany(_ => (int[])[0, 1], (topic, i) => new TopicPartition(topic, i))];
+
+        var owned = Assign(new() { ["a"] = all, ["b"] = [], ["c"] = [] }, partitions: 2, pools: false);
+
+        Assert.Equal(Topics, owned["a"].Select(partition => partition.Topic).Order());
+    }
+
     [Theory]
     [InlineData("1 2 3", 2, 2)]
     [InlineData("1 3", 2, 3)]
@@ -56,12 +67,12 @@ public sealed class RetrySharingTests
         owned.Values.SelectMany(partitions => partitions);
 
     private static Dictionary<string, List<TopicPartition>> Assign(
-        Dictionary<string, List<TopicPartition>> owned, int partitions)
+        Dictionary<string, List<TopicPartition>> owned, int partitions, bool pools = true)
     {
         IReadOnlyList<IReadOnlyCollection<string>> racks = [.. Enumerable.Repeat<string[]>([], partitions)];
         AssignorInput input = new(
             [.. owned.Select(it => new AssignorMember(it.Key, Topics) { Owned = it.Value, Generation = 1 })],
             Topics.ToDictionary(topic => topic, _ => racks));
-        return new RetryAssignor().Assign(input).ToDictionary();
+        return new PerTopicAssignor(pools).Assign(input).ToDictionary();
     }
 }

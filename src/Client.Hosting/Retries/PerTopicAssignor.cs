@@ -2,12 +2,14 @@ using KRaftSharp.Client.Consumer.Assignors;
 
 namespace KRaftSharp.Client.Hosting;
 
-/// <summary>Gives each instance of a queue worker an equal part of each retry topic.</summary>
+/// <summary>Gives each instance of a worker an equal part of each topic, in cooperative rebalances.</summary>
 /// <remarks>The cooperative sticky assignor balances only the total. Of three instances, one could get all partitions
-/// of the first retry topic, and with them all the work after a short outage. So this class applies that assignor to
-/// each topic by itself. It has the same name and data, and shares a group with instances that use the plain one.
+/// of the topic that has the work, and the others only those of idle retry topics. So this class applies that assignor
+/// to each topic by itself. It has the same name and data, and shares a group with instances that use the plain one.
 /// </remarks>
-internal sealed class RetryAssignor : IPartitionAssignor
+/// <param name="poolsSmallTopics">True to assign the topics with fewer partitions than members together, so that they
+/// do not all go to the same first members. That suits only topics with similar loads.</param>
+internal sealed class PerTopicAssignor(bool poolsSmallTopics) : IPartitionAssignor
 {
     private static readonly IPartitionAssignor Sticky = PartitionAssignors.CooperativeSticky;
 
@@ -21,9 +23,8 @@ internal sealed class RetryAssignor : IPartitionAssignor
     public IReadOnlyDictionary<string, List<TopicPartition>> Assign(AssignorInput input)
     {
         var assignment = input.Members.ToDictionary(member => member.Id, _ => new List<TopicPartition>());
-
-        // The topics with too few partitions are assigned together, or each would go to the same first members.
-        var parts = input.Topics.Keys.GroupBy(topic => input.Topics[topic].Count < input.Members.Count ? "" : topic);
+        var parts = input.Topics.Keys.GroupBy(
+            topic => poolsSmallTopics && input.Topics[topic].Count < input.Members.Count ? "" : topic);
         foreach (IEnumerable<string> topics in parts)
         {
             foreach ((string member, List<TopicPartition> partitions) in Sticky.Assign(Restrict(input, [.. topics])))

@@ -63,12 +63,14 @@ public sealed class OrderTests : IAsyncLifetime
         await _http.PostAsJsonAsync("/orders", new Order(8, "bob", "caviar"));
 
         // The retries take more than 11 minutes of the cluster's clock.
-        await Wait.UntilAsync(async () =>
+        await _cluster.Group("shipping").AssignedAsync();
+        for (int minutes = 0; await _cluster.Topic("orders.shipping.dlq").ReadAsync() is []; minutes++)
         {
+            Assert.InRange(minutes, 0, 60);
             await _cluster.Clock.AdvanceAsync(TimeSpan.FromMinutes(1));
-            return await _cluster.Topic("orders.shipping.dlq").ReadAsync() is [{ Key: "bob" }];
-        });
+        }
 
+        Assert.Equal("bob", Assert.Single(await _cluster.Topic("orders.shipping.dlq").ReadAsync()).Key);
         Assert.Empty(await _cluster.Topic("parcels").ReadAsync());
     }
 }

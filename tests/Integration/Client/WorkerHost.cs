@@ -68,10 +68,10 @@ public abstract class WorkerHost : IAsyncLifetime
         await (host is null ? Task.CompletedTask : StopAsync(host));
     }
 
-    /// <summary>Stops a host. If a worker has stopped it already, the host would throw that worker's error again.
+    /// <summary>Stops a host. If one of its workers has failed, the host would throw that worker's error again.
     /// </summary>
     internal static Task StopAsync(IHost host) =>
-        host.Services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping.IsCancellationRequested
+        host.Services.GetServices<IHostedService>().OfType<IConsumerService>().Any(it => it.State.Failure is not null)
             ? Task.WhenAny(host.StopAsync())
             : host.StopAsync();
 

@@ -3,9 +3,9 @@ namespace KRaftSharp.Tests.Integration.Client;
 [Trait("Category", "Slow")]
 public sealed class WorkerPropertyTests
 {
-    private const int Seeds = 2;
-
-    [Fact]
-    public Task Worker_FailuresCrashesAndRebalances_FinishesEachRecordBlamesNoGoodOneAndKeepsTheOrder() => Task.WhenAll(
-        Enumerable.Range(GeneratedValues.First(1), Seeds).Select(seed => new WorkerScenario(seed).RunAsync()));
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public Task Worker_FailuresCrashesAndRebalances_FinishesEachRecordBlamesNoGoodOneAndKeepsTheOrder(int number) =>
+        new WorkerScenario(GeneratedValues.First(1) + number).RunAsync();
 }

@@ -13,8 +13,8 @@ public sealed class Shipping(ShopDb db) : IKafkaBatchHandler<string, Order>
         await db.SaveChangesAsync(stopping);
     }
 
-    // In a retry topic, an order would be overtaken by its customer's later ones. So it is retried in place, and only
-    // a record that cannot be read is set aside.
+    // An order must not be overtaken by its customer's later ones, even after its last retry. So it is retried until it
+    // succeeds, and only a record that cannot be read becomes a dead letter.
     public ValueTask<RecordErrorAction?> OnErrorAsync(
         ConsumerRecord record, Exception exception, int attempt, CancellationToken stopping) =>
         new(exception is RecordDeserializationException ? RecordErrorAction.DeadLetter : RecordErrorAction.Retry);

@@ -80,11 +80,6 @@ internal static class DifferentialTester
         _ => false,
     };
 
-    /// <summary>True if a run differs only in the values of settings that have another default here.</summary>
-    private static bool DiffersByDefaults(JsonNode run) => run["differences"] is JsonArray { Count: > 0 } differences
-        && differences.All(difference => ResponseComparison.OwnDefaults.Any(
-            name => difference!.ToJsonString().Contains($"configs[name={name}]", StringComparison.Ordinal)));
-
     private static Need NeedOf(string text) => text switch
     {
         _ when text.Contains("\nexclusive: true", StringComparison.Ordinal) => Need.WholeNode,
@@ -112,8 +107,7 @@ internal static class DifferentialTester
         Assert.NotEmpty(runs);
         return
         [
-            .. runs.Where(run => (string)run!["verdict"]! != "agree")
-                .Where(run => !DiffersOnPurpose(run!) && !DiffersByDefaults(run!))
+            .. runs.Where(run => (string)run!["verdict"]! != "agree" && !DiffersOnPurpose(run))
                 .Select(run => new DifferingRun(run!)),
         ];
     }

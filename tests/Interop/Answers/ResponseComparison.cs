@@ -10,9 +10,6 @@ namespace KRaftSharp.Tests.Interop.Answers;
 /// <param name="areValuesOurs">True if config values and sources depend on this broker's own configuration.</param>
 internal sealed class ResponseComparison(RecordedTime time, bool areValuesOurs = false)
 {
-    // The config source DEFAULT_CONFIG.
-    private const string Default = "5";
-
     private static readonly HashSet<string> Ignored =
     [
         "throttleTimeMs", "host", "port", "logDir", "totalBytes", "usableBytes", "partitionSize", "lastFetchTimestamp",
@@ -22,10 +19,6 @@ internal sealed class ResponseComparison(RecordedTime time, bool areValuesOurs =
     // Human-readable texts: only their presence is compared.
     private static readonly HashSet<string> Words =
         ["errorMessage", "batchIndexErrorMessage", "statusDetail", "documentation"];
-
-    /// <summary>The settings whose default differs from Kafka's on purpose.</summary>
-    public static IReadOnlyList<string> OwnDefaults { get; } =
-        ["flush.messages", "share.auto.offset.reset", "share.isolation.level"];
 
     /// <summary>The first difference of the last comparison that failed.</summary>
     public string Difference { get; private set; } = "";
@@ -59,9 +52,7 @@ internal sealed class ResponseComparison(RecordedTime time, bool areValuesOurs =
     private Identities? CompareObjects(string path, JsonObject recorded, JsonObject ours, Identities ids)
     {
         Identities? known = ids;
-        bool hasOwnDefault = OwnDefaults.Contains($"{recorded["name"]}") && $"{recorded["configSource"]}" == Default;
-        IEnumerable<string> names = recorded.Select(field => field.Key).Union(ours.Select(field => field.Key));
-        foreach (string name in names.Except(hasOwnDefault ? ["value", "synonyms"] : []))
+        foreach (string name in recorded.Select(field => field.Key).Union(ours.Select(field => field.Key)))
         {
             if (name == "value" && ChangedDefaults.Explain(recorded, ours))
             {

@@ -1,3 +1,4 @@
+using KRaftSharp.Protocol.Primitives;
 using KRaftSharp.Protocol.Scheduling;
 
 namespace KRaftSharp.Broker.Replication.Fetching;
@@ -23,6 +24,7 @@ internal sealed class FlushWait(
 
     public void Begin(List<FetchedPartition> due)
     {
+        Invariant.Require(due.Count > 0, "only the end of a flush ends the wait");
         Round round = _round = new Round(due.Count, time.MonotonicMs());
         foreach (FetchedPartition fetched in due)
         {

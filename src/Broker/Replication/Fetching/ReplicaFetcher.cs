@@ -199,10 +199,12 @@ internal sealed class ReplicaFetcher : IDisposable
         }
 
         PauseThrottled();
-        if (_listed.Exists(NeedsFlush))
+
+        // A flush can end on another thread at any moment, so the partitions are asked only once.
+        if (_listed.FindAll(NeedsFlush) is [_, ..] due)
         {
             _isBusy = true;
-            _flushes.Begin(_listed.FindAll(NeedsFlush));
+            _flushes.Begin(due);
             return;
         }
 

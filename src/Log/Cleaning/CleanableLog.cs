@@ -47,7 +47,7 @@ internal static class CleanableLog
             firstUncleanable,
             BytesBetween(segments, long.MinValue, firstDirty),
             BytesBetween(segments, Math.Min(firstDirty, firstUncleanable), firstUncleanable),
-            earliestMs < nowMs - options.CompactionDeadlineMs(isQuiet: active.SizeBytes == 0));
+            earliestMs < nowMs - options.CompactionDeadlineMs(isQuiet: nowMs - log.State.LastAppendMs > options.SegmentMs));
     }
 
     /// <summary>True if the active segment has had records for longer than its roll time. Any thread.</summary>

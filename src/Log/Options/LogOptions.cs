@@ -133,7 +133,7 @@ public sealed record LogOptions
     /// <remarks>One tombstone in a large log never reaches that ratio, so in Kafka the deleted value stays permanently.
     /// A log that is still written waits for at least a week, or a short segment.ms would have it rewritten all the
     /// time.</remarks>
-    /// <param name="isQuiet">True if the log has had no write since its last roll.</param>
+    /// <param name="isQuiet">True if the log has had no write for segment.ms.</param>
     internal long CompactionDeadlineMs(bool isQuiet) => HasFixedCompaction
         ? Math.Max(MaxCompactionLagMs, 0)
         : Math.Min(MaxCompactionLagMs, isQuiet ? SegmentMs : Math.Max(SegmentMs, WeekMs));

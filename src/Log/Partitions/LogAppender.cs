@@ -331,7 +331,7 @@ internal sealed class LogAppender(LogState log, LogFlusher flusher, LogTruncator
             }
 
             int position = active.SizeBytes;
-            long nowMs = log.NowMs();
+            long nowMs = log.LastAppendMs = log.NowMs();
             if (position == 0)
             {
                 active.FirstAppendMs = nowMs;

@@ -99,6 +99,9 @@ internal sealed class LogState
 
     public long CleanedTo { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
+    /// <summary>The time of this process's last append, or 0. Any thread.</summary>
+    public long LastAppendMs { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
     /// <summary>The offset below which a cleaner may have removed records, here or on a leader that sent them, and the
     /// high watermark up to which that cleaner knew the ends of transactions. On the owner's strand.</summary>
     public (long End, long HighWatermark) Compaction { get; set; }

@@ -113,6 +113,19 @@ public sealed class LogCleanerTests : IDisposable
     }
 
     [Fact]
+    public async Task Cleaner_RollsALogThatIsStillWritten_LeavesItToItsRatio()
+    {
+        await WriteDeletedKeyAsync("segment.ms=2000");
+        _node.Clock.Advance(1500);
+        _node.Append(Batches.Keyed("carol"));
+
+        await RunAfterAsync(600);
+
+        Assert.Equal(0, Log.Segments[^1].SizeBytes);
+        Assert.Equal([0, 1, 2, 3], KeptOffsets);
+    }
+
+    [Fact]
     public async Task Cleaner_NodeHasRestarted_CountsTheAgeFromTheFirstRecord()
     {
         await WriteDeletedKeyAsync("");

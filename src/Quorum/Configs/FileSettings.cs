@@ -51,6 +51,10 @@ public static class FileSettings
     internal static int? HighestInBrokers(MetadataImage image, string name) =>
         image.Cluster.Brokers.Keys.Max(id => ValueIn(image, NoteOf(id), name));
 
+    /// <summary>True if some of the known files of brokers have a setting, and others lack it.</summary>
+    internal static bool IsInSomeBrokers(MetadataImage image, string name) => image.Cluster.Brokers.Keys
+        .Where(id => AreKnown(image, id)).DistinctBy(id => ValueIn(image, NoteOf(id), name) is null).Count() > 1;
+
     private static int? ValueIn(MetadataImage image, string note, string name) =>
         MirrorKeys.Decode(image.Mirrors.Values.GetValueOrDefault(note), new FileSettingsData())
             ?.Settings.Find(setting => setting.Name == name)?.Value;

@@ -95,11 +95,19 @@ internal sealed class FileSettingsControl(ControllerState state)
         where before.Configs.For(edit.Resource).GetValueOrDefault(edit.Key, text) != text
         select Record(edit.Resource, edit.Key, edit.New!.Value);
 
+    // A file without the setting leaves the stored value as it is, so the other files alone cannot lower that.
+    private int? AgreedMinInSync(MetadataImage image)
+    {
+        int? stated = MinInSyncOf(state.Configs, image);
+        bool isLower = stated < state.Configs.BrokerInt(image.Configs, FileSettings.MinInSync);
+        return isLower && FileSettings.IsInSomeBrokers(image, FileSettings.MinInSync) ? null : stated;
+    }
+
     private IEnumerable<(ConfigResource Resource, string Key, int? Old, int? New)> Edits(
         MetadataImage before, MetadataImage after)
     {
-        yield return (ConfigResource.DefaultBroker, FileSettings.MinInSync, MinInSyncOf(state.Configs, before),
-            MinInSyncOf(state.Configs, after));
+        yield return (ConfigResource.DefaultBroker, FileSettings.MinInSync, AgreedMinInSync(before),
+            AgreedMinInSync(after));
         foreach ((string name, string topic, string key) in FileSettings.OfInternalTopics)
         {
             yield return (ConfigResource.Topic(topic), key, InternalValueOf(before, name),

@@ -86,6 +86,17 @@ public sealed class FileSettingsTests
     }
 
     [Fact]
+    public void Minimum_IsTheDefault_FallsOnlyWhenAllFilesSaySo()
+    {
+        FoundWithTopic("");
+
+        Restart("min.insync.replicas=1", 0, 1);
+        Assert.Equal("2", Stored);
+        Restart("min.insync.replicas=1", 2);
+        Assert.Equal("1", Stored);
+    }
+
+    [Fact]
     public void Minimum_CommandFollowsTheEdit_WinsUntilTheNextEdit()
     {
         FoundWithTopic("min.insync.replicas=1");

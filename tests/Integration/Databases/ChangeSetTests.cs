@@ -96,7 +96,7 @@ public sealed class ChangeSetTests : IDisposable
     {
         Action apply = change switch
         {
-            "nothing" => () => { },
+            "nothing" => () => _db.ChangeTracker.DetectChanges(),
             "stamps" => Stamp,
             "another row" => () => _db.Add(new CartDb.Customer()),
             "status" => () => cart.Status += "+",

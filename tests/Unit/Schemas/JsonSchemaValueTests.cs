@@ -60,7 +60,8 @@ public sealed class JsonSchemaValueTests
         {
             byte[] bytes = Mutations.Of(Encoding.UTF8.GetBytes(value), _random);
             bool isValid = false;
-            _ = Record.Exception(() => isValid = theirs.Evaluate(JsonElement.Parse(bytes)).IsValid);
+            JsonDocumentOptions options = new() { AllowDuplicateProperties = false };
+            _ = Record.Exception(() => isValid = theirs.Evaluate(JsonElement.Parse(bytes, options)).IsValid);
 
             string? verdict = ours.Check(bytes, new());
 

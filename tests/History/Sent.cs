@@ -4,7 +4,6 @@ namespace KRaftSharp.History;
 public sealed class Sent
 {
     private readonly OperationHistory _history;
-    private Guarantees _waived;
 
     internal Sent(OperationHistory history, string producer, PartitionId partition, string value)
     {
@@ -24,7 +23,7 @@ public sealed class Sent
     /// <summary>The key for compaction, or null.</summary>
     public string? Key { get; init; }
 
-    public Guarantees Promised { get => field & ~_waived; init; } = Guarantees.All;
+    public Guarantees Promised { get; init; } = Guarantees.All;
 
     /// <summary>Null for a record outside of transactions.</summary>
     public SentTransaction? Transaction { get; init; }
@@ -48,9 +47,6 @@ public sealed class Sent
         Result = ObservedResult.Succeeded;
         Offset = offset >= 0 ? offset : null;
     }
-
-    /// <summary>Takes back a promise whose condition has turned out to be false.</summary>
-    public void Waive(Guarantees guarantees) => _waived |= guarantees;
 
     /// <summary>Records an error which proves that no attempt wrote the record.</summary>
     public void Refuse()

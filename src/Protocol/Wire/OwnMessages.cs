@@ -46,6 +46,9 @@ public static class OwnMessages
     public static readonly OwnMessage<HandoverData> Handover =
         new(ApiKey.AlterPartition, 10_100, OwnRight.OfCarrier, Schema<HandoverData>());
 
+    public static readonly OwnMessage<bool?> EndOfEligibility =
+        new(ApiKey.AlterPartition, 10_101, OwnRight.OfCarrier, Flag);
+
     public static readonly OwnMessage<DescribeLogDirsResponse> DirReport =
         new(ApiKey.AssignReplicasToDirs, 10_001, OwnRight.ClusterAction, Schema<DescribeLogDirsResponse>(version: 5));
 
@@ -166,7 +169,7 @@ public static class OwnMessages
     public static IReadOnlyList<OwnMessage> All { get; } =
     [
         AcceptLoss, TierIncarnation, Founding, StopNotice, WritesDuringMoves, GrowthConsent,
-        ShareWriter, ShareTruncation, ValidationTrial, FileSettings,
+        ShareWriter, ShareTruncation, ValidationTrial, FileSettings, EndOfEligibility,
         Pulse, PulseConnected, PulseResponded, Amnesia, CommittedOffset, Handover, DirReport, LogReports, MirrorChange,
         WriteCheck, CopyQuery, Restore, Outage, Health, MirrorStatus, MirrorCommand, MirrorForward, Tiers, StrayBytes,
         OfflinePartitions, UserRemoval, UserLogins, OffsetReset, OffsetCopy, CommitActivity, Clock, Verify, NodeSample,

@@ -5,8 +5,7 @@ namespace KRaftSharp.Tests.Property.Failover;
 
 /// <summary>Producers write with acks=all and acks=1 to partitions with three replicas and min.insync.replicas=2, while
 /// any nodes crash, lose power and are cut off. When the faults have ended, each acknowledgement that a producer
-/// received is compared with the logs. Only a record with acks=1 that a leader accepted below the minimum is exempt.
-/// </summary>
+/// received is compared with the logs.</summary>
 [Trait("Category", "Slow")]
 [Trait("Category", "Smoke")]
 public sealed class AcknowledgedRecordTests

@@ -32,6 +32,7 @@ public sealed class OwnMessageTests
         Pin(OwnMessages.RemovedTo, 258, "10000:0000000000000102");
         Pin(OwnMessages.Handover, new(), "10100:0000000100");
         Pin(OwnMessages.Handover, new() { GivesUp = true }, "10100:0000000101000101");
+        Pin(OwnMessages.EndOfEligibility, true, "10101:01");
         Pin(OwnMessages.DirReport, new() { ThrottleTimeMs = 7 }, "10001:00050000000700000100");
         Pin(
             OwnMessages.LogReports, new() { Reports = [new()] },

@@ -6,4 +6,8 @@ namespace KRaftSharp.Broker.Replication.Core;
 /// <param name="NewIsr">The proposed members with their broker epochs (-1 if unknown).</param>
 /// <param name="IsExpansion">True when a member is added, false when members are removed.</param>
 public sealed record IsrProposal(
-    int LeaderEpoch, int PartitionEpoch, IReadOnlyList<(int BrokerId, long BrokerEpoch)> NewIsr, bool IsExpansion);
+    int LeaderEpoch, int PartitionEpoch, IReadOnlyList<(int BrokerId, long BrokerEpoch)> NewIsr, bool IsExpansion)
+{
+    /// <summary>True if the ISR stays as it is, and no replica outside it may be elected any more.</summary>
+    public bool EndsEligibility { get; init; }
+}

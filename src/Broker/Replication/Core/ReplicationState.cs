@@ -15,7 +15,9 @@ namespace KRaftSharp.Broker.Replication.Core;
 /// ISR is pending, the high watermark waits for the larger of the old and the new set, because the controller may have
 /// committed either. It also waits for a caught-up replica that is about to join, which otherwise might never reach a
 /// moving high watermark.</para>
-/// <para>A write with acks=1 waits for the same replicas, but not for the minimum (<see cref="ReplicatedEnd"/>).</para>
+/// <para>A write with acks=1 waits for the same replicas, but not for the minimum (<see cref="ReplicatedEnd"/>). Below
+/// the minimum, a replica that has left the ISR can still be elected (KIP-966), and would lack that write. So the
+/// leader first has the controller end that eligibility.</para>
 /// <para>The class uses no clock, file or lock, and follows KIP-392, 497, 841, 903 and 966. See
 /// src/Broker/Replication/README.md.</para>
 /// </remarks>
@@ -28,6 +30,9 @@ internal sealed class ReplicationState(int localId, long lagTimeMaxMs, IReplicaE
     private int[] _isr = [];
     private int[] _maximalIsr = [];
     private int _uncountedReplicas;
+
+    // The partition epoch in which only members of the ISR can be elected, although it is below the minimum.
+    private int _exclusiveEpoch = -1;
 
     public PartitionRole Role { get; private set; }
 
@@ -46,7 +51,8 @@ internal sealed class ReplicationState(int localId, long lagTimeMaxMs, IReplicaE
     public long HighWatermark { get; private set; }
 
     /// <summary>The offset below which all in-sync replicas have the records. It equals the high watermark, except that
-    /// it also moves while the ISR is smaller than min.insync.replicas. Valid only on the leader.</summary>
+    /// it also moves below min.insync.replicas once no other replica can be elected. Valid only on the leader.
+    /// </summary>
     public long ReplicatedEnd { get; private set; }
 
     /// <summary>The offset from which the local records wait for a flush, and must not be acknowledged.</summary>
@@ -86,6 +92,8 @@ internal sealed class ReplicationState(int localId, long lagTimeMaxMs, IReplicaE
         EffectiveMinIsr <= MaximalIsr.Count ? ErrorCode.None : ErrorCode.NotEnoughReplicasAfterAppend;
 
     public bool IsUnderMinIsr => _isr.Length < EffectiveMinIsr;
+
+    private bool MayOthersBeElected => IsUnderMinIsr && _exclusiveEpoch != PartitionEpoch;
 
     /// <summary>True if every replica that could become the leader is known to have exactly this log.</summary>
     public bool IsReplicated(long logStartOffset) => HighWatermark >= LogEndOffset && !IsUnderMinIsr
@@ -257,6 +265,23 @@ internal sealed class ReplicationState(int localId, long lagTimeMaxMs, IReplicaE
         return kept.Length == _isr.Length ? null : Propose(kept, isExpansion: false);
     }
 
+    /// <summary>Proposes that the replicas outside the ISR are no longer elected, if writes with acks=1 need that.
+    /// Otherwise returns null.</summary>
+    public IsrProposal? ProposeEndOfEligibility()
+    {
+        if (Role != PartitionRole.Leader || Pending is not null || !MayOthersBeElected || Rules.IsLeaderOnly)
+        {
+            return null;
+        }
+
+        // The members' broker epochs guard only a join, and a member may not have fetched from this leader yet.
+        (int, long)[] members = Array.ConvertAll(_isr, static id => (id, -1L));
+        return Pending = new IsrProposal(LeaderEpoch, PartitionEpoch, members, IsExpansion: false)
+        {
+            EndsEligibility = true,
+        };
+    }
+
     /// <summary>Applies the controller's response to <paramref name="proposal"/>.</summary>
     public IsrChangeResult HandleIsrResponse(
         IsrProposal proposal, IsrChangeResponse response, long nowMs, out bool highWatermarkMoved)
@@ -283,10 +308,11 @@ internal sealed class ReplicationState(int localId, long lagTimeMaxMs, IReplicaE
                 }
 
                 PartitionEpoch = response.PartitionEpoch;
+                _exclusiveEpoch = proposal.EndsEligibility ? PartitionEpoch : -1;
                 Commit([.. response.Isr]);
                 highWatermarkMoved = AdvanceHighWatermark(nowMs);
                 return IsrChangeResult.Applied;
-            case ErrorCode.IneligibleReplica or ErrorCode.OperationNotAttempted:
+            case ErrorCode.IneligibleReplica or ErrorCode.OperationNotAttempted when !proposal.EndsEligibility:
                 Commit(_isr);
                 highWatermarkMoved = AdvanceHighWatermark(nowMs);
                 return IsrChangeResult.Withdrawn;
@@ -303,7 +329,7 @@ internal sealed class ReplicationState(int localId, long lagTimeMaxMs, IReplicaE
     /// advanced.</summary>
     public bool AdvanceHighWatermark(long nowMs)
     {
-        if (Role != PartitionRole.Leader)
+        if (Role != PartitionRole.Leader || MayOthersBeElected)
         {
             return false;
         }

@@ -12,6 +12,8 @@ internal sealed class AckQueue
     private readonly List<PartitionAppend> _waiting = [];
     private int _head;
 
+    public bool IsEmpty => _head == _waiting.Count;
+
     public void Add(PartitionAppend append)
     {
         int at = _waiting.Count;

@@ -57,6 +57,7 @@ internal sealed class AlterPartitionSender(
                     PartitionIndex = partition.TopicPartition.Partition,
                     LeaderEpoch = proposal.LeaderEpoch,
                     PartitionEpoch = proposal.PartitionEpoch,
+                    UnknownTags = proposal.EndsEligibility ? OwnMessages.EndOfEligibility.ToFields(true) : null,
                     NewIsrWithEpochs =
                     [
                         .. proposal.NewIsr.Select(member => new AlterPartitionRequest.BrokerState

@@ -146,6 +146,7 @@ public sealed partial class Partition
 
         using WakeScope wakes = _services.OpenWakes();
         kept.Appends.ForEach(append => _waiting.Add(append, wakes));
+        UnblockAcksOne();
     });
 
     /// <summary>Writes everything that is queued, in one write.</summary>
@@ -291,6 +292,7 @@ public sealed partial class Partition
 
         OnWritten();
         _burst.Finish(_waiting);
+        UnblockAcksOne();
     }
 
     private void OnAppend(LeaderAppend append, int leaderEpoch, Action<LogAppendResult> appended)
@@ -394,7 +396,10 @@ public sealed partial class Partition
         }
 
         _waiting.ReleaseAcksOne(wakes);
+        UnblockAcksOne();
     }
+
+    private void UnblockAcksOne() => SubmitProposal(_waiting.HasAcksOne ? _state.ProposeEndOfEligibility() : null);
 
     private void MoveHighWatermark(WakeScope wakes)
     {

@@ -13,6 +13,8 @@ internal sealed class WaitingAppends(ReplicationState state)
     private readonly AckQueue _all = new();
     private AckQueue? _one; // created lazily: most producers use acks=all
 
+    public bool HasAcksOne => _one is { IsEmpty: false };
+
     /// <summary>Acknowledges a written append if that is due, and otherwise lets it wait.</summary>
     public void Add(PartitionAppend append, WakeScope wakes)
     {

@@ -87,6 +87,7 @@ internal sealed class IsrControl(ControllerState state)
         {
             TargetIsr = [.. isr.Select(member => member.Id)],
             TargetRecoveryState = (LeaderRecoveryState)data.LeaderRecoveryState,
+            EndsEligibility = OwnMessages.EndOfEligibility.Read(data.UnknownTags) == true,
         };
         if (builder.Build() is { } record)
         {

@@ -51,6 +51,10 @@ internal sealed class PartitionChangeBuilder(
     /// a damaged copy. The controller forgets that this replica was once in sync.</summary>
     public int? Replaced { get; init; }
 
+    /// <summary>True if the leader is about to acknowledge records that only the ISR has, although that is below the
+    /// minimum. The other replicas then stop being eligible, and stop being members for an unclean recovery.</summary>
+    public bool EndsEligibility { get; init; }
+
     private int MinIsr => IsrRules.MinIsr(context.MinIsr, _replicas.Count, _adding.Count);
 
     /// <summary>Returns the change record, or null if nothing changes.</summary>
@@ -134,7 +138,7 @@ internal sealed class PartitionChangeBuilder(
         }
     }
 
-    private List<int> TargetElr() => !context.HasElr || _isr.Count >= MinIsr
+    private List<int> TargetElr() => !context.HasElr || _isr.Count >= MinIsr || EndsEligibility
         ? []
         :
         [
@@ -263,7 +267,7 @@ internal sealed class PartitionChangeBuilder(
     /// <see cref="LogRanking"/> needs them all.</summary>
     private List<int> LastKnownElr(PartitionChangeRecord record, LeaderChoice choice)
     {
-        if (!context.HasElr || _isr.Count >= MinIsr || choice == LeaderChoice.Lossy)
+        if (!context.HasElr || _isr.Count >= MinIsr || EndsEligibility || choice == LeaderChoice.Lossy)
         {
             return [];
         }

@@ -18,7 +18,6 @@ internal sealed class ModelProducer(
     private short _producerEpoch = -1;
     private int _nextSequence;
     private int _nextNumber;
-    private long _roundStartMs;
     private bool _hasBeenAcknowledged;
     private ErrorCode? _lastError;
 
@@ -35,11 +34,11 @@ internal sealed class ModelProducer(
     /// <summary>Called with the last offset of each acknowledged batch.</summary>
     public Action<PartitionId, long>? Acknowledged { get; init; }
 
-    /// <summary>Tells if the ISR has been below the minimum since a time. A record with acks=1 may be lost only then.
-    /// </summary>
-    public Func<long, bool> WasIsrTooSmall { get; init; } = static _ => true;
+    /// <summary>False where acks=1 waits for the leader alone.</summary>
+    public bool IsDurable { get; init; } = true;
 
-    private Guarantees Promised => Guarantees.Durable | (isIdempotent ? Guarantees.Idempotent : Guarantees.None);
+    private Guarantees Promised =>
+        (IsDurable ? Guarantees.Durable : Guarantees.None) | (isIdempotent ? Guarantees.Idempotent : Guarantees.None);
 
     public async Task RunAsync()
     {
@@ -106,7 +105,6 @@ internal sealed class ModelProducer(
     private async Task SendAllAsync(int leader)
     {
         List<Batch> round = [.. _unacknowledged];
-        _roundStartMs = client.World.Scheduler.NowMs;
         var responses = new List<Task<IApiMessage?>>(round.Count);
         foreach (Batch batch in round)
         {
@@ -206,10 +204,6 @@ internal sealed class ModelProducer(
         foreach ((int i, Sent record) in batch.Records.Index())
         {
             record.Acknowledge(baseOffset >= 0 ? baseOffset + i : null);
-            if (acks == 1 && WasIsrTooSmall(_roundStartMs))
-            {
-                record.Waive(Guarantees.Durable);
-            }
         }
 
         if (acks == -1 && baseOffset >= 0)

@@ -16,7 +16,6 @@ internal sealed class ClusterClients : IClusterWorkload
     private readonly int[] _nodeIds;
     private readonly Prng _random;
     private readonly ModelAdmin _admin;
-    private readonly SmallIsrs _smallIsrs;
     private readonly List<ModelProducer> _producers = [];
     private readonly List<ModelConsumer> _consumers = [];
     private readonly Action<PartitionId, long> _acknowledged;
@@ -29,7 +28,6 @@ internal sealed class ClusterClients : IClusterWorkload
     public ClusterClients(SimWorld world, int nodeCount, Action<PartitionId, long> acknowledged)
     {
         _world = world;
-        _smallIsrs = new SmallIsrs(world);
         _nodeIds = [.. Enumerable.Range(0, nodeCount)];
         _random = world.Rng.Fork();
         _acknowledged = acknowledged;
@@ -45,7 +43,7 @@ internal sealed class ClusterClients : IClusterWorkload
 
     public ClientHistory History { get; } = new();
 
-    public IReplicaObserver? Observer => _smallIsrs;
+    public IReplicaObserver? Observer => null;
 
     public bool AreDone => _admin.IsDone && _producers.TrueForAll(producer => producer.IsDone);
 
@@ -100,7 +98,6 @@ internal sealed class ClusterClients : IClusterWorkload
         {
             Acknowledged = _acknowledged,
             IsDraining = _isDraining,
-            WasIsrTooSmall = sinceMs => _smallIsrs.WasSeenSince(partition, sinceMs),
             LongestPauseMs = _longestPauseMs,
         };
         _producers.Add(producer);

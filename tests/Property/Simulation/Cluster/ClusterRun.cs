@@ -14,9 +14,9 @@ namespace KRaftSharp.Tests.Property.Simulation.Cluster;
 internal sealed class ClusterRun
 {
     public const string HealedClusterFinishes = "a healed cluster finishes what is under way";
-    public const int MinInsyncReplicas = 2;
 
     private const string ClientsSee = "what a client sees";
+    private const int MinInsyncReplicas = 2;
     private const int HealedMs = 90_000;
     private const int ConvergenceCheckMs = 50;
     private readonly SimWorld _world;

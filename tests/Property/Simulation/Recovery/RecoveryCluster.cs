@@ -166,6 +166,7 @@ internal sealed class RecoveryCluster : IFaultTarget
         SimClient client = NewClient(101 + _producers.Count, out ClusterView view);
         ModelProducer producer = new(client, view, _history, new PartitionId(Topic, index), acks, isIdempotent: false)
         {
+            IsDurable = acks == -1,
             IsDraining = _isDraining,
             LongestPauseMs = longestPauseMs,
         };

@@ -123,6 +123,22 @@ public sealed class AcksTests
     }
 
     [Theory]
+    [InlineData(1, -1)]
+    [InlineData(Orders.AcksAll, 2)]
+    public void Leader_StopsBelowTheMinimum_IsSucceededOnlyByAReplicaWithAllAcknowledgedRecords(short acks, int next)
+    {
+        _cluster.Fence(3);
+        _cluster.Fence(2);
+        _cluster.Connect().Produce(acks: acks).Await();
+        _cluster.Fence(1);
+
+        _cluster.Run(() => _cluster.Nodes[2].SetOperatorFence(false));
+        _cluster.AdvanceUntil(() => !_cluster.Nodes[2].Image.Cluster.Broker(2)!.IsFenced);
+
+        Assert.Equal(next, _cluster.Nodes[2].Image.Topics.Partition(Orders.Name, 0)!.Leader);
+    }
+
+    [Theory]
     [InlineData("kraftsharp.acks.leader.only=false", "kraftsharp.acks.leader.only=true", true)]
     [InlineData("kraftsharp.acks.leader.only=true", "min.insync.replicas=2", true)]
     [InlineData("kraftsharp.acks.leader.only=true", "kraftsharp.acks.leader.only=false", false)]

@@ -68,6 +68,8 @@ public sealed class ReplicationStateTests
         _state.Rules = new AckRules(MinIsr: 2);
         Lead(isr: [1]);
         _state.Appended(10, Lag + 1);
+        Assert.Equal(0, _state.AcksOneEnd);
+        _state.HandleIsrResponse(_state.ProposeEndOfEligibility()!, Committed(partitionEpoch: 1, 1), Lag + 1, out _);
         Assert.Equal((0, 10), (_state.HighWatermark, _state.AcksOneEnd));
 
         _state.Fetched(_facts.Fetch(2, 9, Lag + 1), out _);

@@ -33,6 +33,7 @@ public sealed class StoredDataTests : IDisposable
         {
             BootstrapServers = $"127.0.0.1:{server.Ports["PLAINTEXT"]}",
             OffsetReset = OffsetReset.Earliest,
+            IsolationLevel = IsolationLevel.ReadUncommitted,
         };
         ConsumerOptions committed = options with { IsolationLevel = IsolationLevel.ReadCommitted };
 

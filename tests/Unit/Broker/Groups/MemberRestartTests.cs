@@ -1,5 +1,6 @@
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
+using KRaftSharp.Quorum.Metadata;
 
 namespace KRaftSharp.Tests.Unit.Broker.Groups;
 
@@ -139,6 +140,13 @@ public sealed class MemberRestartTests
     public void ShareGroup_LeaderChangesBeforeTheFirstAcknowledgement_KeepsItsStart()
     {
         GroupDriver group = new();
+        IncrementalAlterConfigsRequest.AlterConfigsResource latest = new()
+        {
+            ResourceType = (sbyte)ConfigResourceType.Group,
+            ResourceName = GroupDriver.Id,
+            Configs = [new() { Name = "share.auto.offset.reset", Value = "latest" }],
+        };
+        group.Call<IncrementalAlterConfigsResponse>(new IncrementalAlterConfigsRequest { Resources = [latest] });
         group.Cluster.Connect().Produce().Await();
         group.Cluster.AdvanceUntil(() => group.BeatShare(0).Assignment is { TopicPartitions.Count: > 0 });
         Assert.Empty(group.FetchShared());

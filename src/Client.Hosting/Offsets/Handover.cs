@@ -40,7 +40,8 @@ internal sealed class Handover
             _run++;
         }
 
-        bool isFinished = _run < _inherited.Runs.Count && _inherited.Runs[_run].Start <= record.Offset;
+        bool isFinished = _run < _inherited.Runs.Count && _inherited.Runs[_run].Start <= record.Offset
+            && !_inherited.IsOfWaitingKey(record);
         _lastTaken = isFinished ? record.Offset : _lastTaken;
         return isFinished;
     }

@@ -36,8 +36,9 @@ internal sealed class KeyLane(PendingRecords partition)
     /// <summary>True once the first unfinished record has failed and waits in its place.</summary>
     public bool IsStuck { get; set; }
 
-    /// <summary>True once the first unfinished record has begun to wait for one of its retry delays.</summary>
-    public bool IsDelayed { get; set; }
+    /// <summary>The number of unfinished <see cref="Records"/> while the first of them waits for a retry; otherwise
+    /// zero.</summary>
+    public int Delayed { get; set; }
 
     /// <summary>The records that are being handled or copied; null during a wait.</summary>
     public IReadOnlyList<ConsumerRecord>? Running { get; set; }

@@ -30,7 +30,7 @@ internal sealed class PendingRecords : IDisposable
     // The records that have succeeded before their turn, as witnesses (see OutageJudge).
     private readonly HashSet<ConsumerRecord> _handledEarly = [];
     private int _gaps;
-    private int _delayedLanes;
+    private int _delayed;
     private volatile int _lanesBesideShared;
 
     private readonly CancellationTokenSource _closed;
@@ -105,8 +105,8 @@ internal sealed class PendingRecords : IDisposable
         }
     }
 
-    /// <summary>True while a record waits for a retry delay, and so holds back the commit.</summary>
-    public bool HasDelayedKey => Volatile.Read(ref _delayedLanes) > 0;
+    /// <summary>True while a key waits for a retry, and so holds back the commit.</summary>
+    public bool HasDelayedKey => Volatile.Read(ref _delayed) > 0;
 
     private LaneRunner Runner => _dispatcher.Runner;
 
@@ -115,7 +115,7 @@ internal sealed class PendingRecords : IDisposable
         // A key can wait for its retry for minutes, and only the memory may then keep other keys from being fetched.
         lock (_lock)
         {
-            int waiting = HasDelayedKey ? _delayedLanes + _gaps : 0;
+            int waiting = HasDelayedKey ? _delayed + _gaps : 0;
             return _count - waiting >= Math.Max(_options.MaxPendingRecords, _batchSize) || _bytes >= maxBytes;
         }
     }
@@ -125,12 +125,18 @@ internal sealed class PendingRecords : IDisposable
     {
         lock (_lock)
         {
-            IEnumerable<long> unfinished = _lanes.Values
+            if (_lastFinished is not { } last || last.Offset <= commit)
+            {
+                return null;
+            }
+
+            IEnumerable<ConsumerRecord> unfinished = _lanes.Values
                 .SelectMany(lane => lane.Records.Skip(lane.Finished).Concat(lane.Behind))
-                .Concat(_backlog).Except(_handledEarly).Select(record => record.Offset);
-            return _lastFinished?.Offset > commit
-                ? FinishedOffsets.Between(commit, _lastFinished, unfinished, _options.Consumer.GroupId!)
-                : null;
+                .Concat(_backlog).Except(_handledEarly);
+            string group = _options.Consumer.GroupId!;
+            return Runner.KeepsOrder
+                ? FinishedOffsets.BetweenByKey(commit, last, unfinished, group)
+                : FinishedOffsets.Between(commit, last, unfinished.Select(record => record.Offset), group);
         }
     }
 
@@ -219,8 +225,9 @@ internal sealed class PendingRecords : IDisposable
 
         if (_ready.TryDequeue(out KeyLane? lane, out _))
         {
-            _gaps--;
-            return Start(lane, lane.Behind, count: 1);
+            int count = Math.Min(lane.Behind.Count, _batchSize);
+            _gaps -= count;
+            return Start(lane, lane.Behind, count);
         }
 
         while (_backlog.TryPeek(out ConsumerRecord? record) && (_backlog.Count >= _batchSize || _isBatchDue))
@@ -228,7 +235,8 @@ internal sealed class PendingRecords : IDisposable
             int key = LaneKeyOf(record);
             if (!_lanes.TryGetValue(key, out lane))
             {
-                return Start(AddLane(key), _backlog, Math.Min(_backlog.Count, _batchSize));
+                Queue<ConsumerRecord> source = _hasOneLane && _lanesBesideShared > 0 ? TakeFreeRecords() : _backlog;
+                return source.Count == 0 ? null : Start(AddLane(key), source, Math.Min(source.Count, _batchSize));
             }
 
             if (_hasOneLane || (_gaps >= MaxGaps && !HasStalledLane()))
@@ -283,8 +291,8 @@ internal sealed class PendingRecords : IDisposable
             ConsumerRecord last = _lastFinished?.Offset > part[^1].Offset ? _lastFinished : part[^1];
             _lastFinished = _count > 0 ? last : null; // an idle partition must not hold on to a record's bytes
             lane.Finished += part.Count;
-            _delayedLanes -= lane.IsDelayed ? 1 : 0;
-            (lane.IsStuck, lane.IsDelayed) = (false, false);
+            _delayed -= lane.Delayed;
+            (lane.IsStuck, lane.Delayed) = (false, 0);
             if (_room is not null && !IsFull(_roomBytes))
             {
                 _room.SetResult();
@@ -303,13 +311,14 @@ internal sealed class PendingRecords : IDisposable
         }
     }
 
-    /// <summary>Notes that a lane's record waits for a retry delay.</summary>
+    /// <summary>Notes that the record of a key's own lane waits for a retry.</summary>
     public void BeginDelay(KeyLane lane)
     {
         lock (_lock)
         {
-            _delayedLanes += lane.IsDelayed ? 0 : 1;
-            (lane.IsStuck, lane.IsDelayed) = (true, true);
+            int unfinished = lane.Records.Length - lane.Finished;
+            _delayed += unfinished - lane.Delayed;
+            (lane.IsStuck, lane.Delayed) = (true, unfinished);
         }
     }
 
@@ -402,6 +411,21 @@ internal sealed class PendingRecords : IDisposable
     // limit MaxGaps must not stop the other keys then.
     private bool HasStalledLane() => HasDelayedKey || _lanes.Values.Any(lane => lane.Behind.Count > 0
         && (lane.IsStuck || _dispatcher.Time.GetElapsedTime(lane.StartedAt) > _options.DrainTimeout));
+
+    // Takes the next batch of the shared lane from the backlog. The records of keys that have left that lane go
+    // straight to their own lanes, because each of them would otherwise cut the batch in two.
+    private Queue<ConsumerRecord> TakeFreeRecords()
+    {
+        Queue<ConsumerRecord> free = [];
+        while (free.Count < _batchSize && _backlog.TryDequeue(out ConsumerRecord? record))
+        {
+            KeyLane? own = _lanes.GetValueOrDefault(KeyOf(record));
+            (own?.Behind ?? free).Enqueue(record);
+            _gaps += own is null ? 0 : 1;
+        }
+
+        return free;
+    }
 
     private KeyLane Start(KeyLane lane, Queue<ConsumerRecord> source, int count)
     {

@@ -20,6 +20,7 @@ public sealed class KeyOrderTests : IDisposable
     private readonly ServiceState _state = new(() => null, () => true, NullLogger.Instance);
     private Func<ConsumerRecord, CancellationToken, Task> _handle = (_, _) => Task.CompletedTask;
     private RecordErrorAction? _action;
+    private int _calls;
     private RecordRunner? _runner;
     private PendingRecords _pending = null!;
 
@@ -94,6 +95,55 @@ public sealed class KeyOrderTests : IDisposable
 
         await UntilAsync(() => _handled.Contains("b1"));
         Assert.Equal((false, true), (_pending.IsFull(long.MaxValue), _pending.IsFull(maxBytes: 1000)));
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(4)]
+    public async Task WaitingKey_NeedsProofFromOtherKeys_DoesNotFillThePartition(int concurrency)
+    {
+        _handle = (record, _) => Text(record) == "a0" && record.Call.Attempt == 1 ? throw new FormatException()
+            : Text(record) == "a1" ? throw new DatabaseError() : Task.CompletedTask;
+        Start(string.Join(' ', Enumerable.Range(0, 1500).Select(number => $"a{number}").Append("b1")), concurrency);
+        await UntilAsync(() => _handled.Contains("b1"));
+
+        await _time.FireNextAsync();
+
+        await UntilAsync(() => _state.WaitReason?.Contains("offset 1 ", StringComparison.Ordinal) == true);
+        Assert.False(_pending.IsFull(long.MaxValue));
+    }
+
+    [Fact]
+    public async Task WaitingKey_InABatchWorker_ItAndTheOthersStillGetBatches()
+    {
+        _handle = (record, _) =>
+            Text(record) == "a0" && _time.GetTimestamp() == 0 ? throw new FormatException() : Task.CompletedTask;
+        _action = RecordErrorAction.RetryInOrder;
+        string[] records = [.. Enumerable.Range(0, 4000).Select(number => $"{"ab"[number % 2]}{number}")];
+
+        Start(string.Join(' ', records), batchSize: 100);
+        await UntilAsync(() => _handled.Count == 2000 && _pending.HasDelayedKey);
+        Assert.False(_pending.IsFull(long.MaxValue));
+        await _time.FireNextAsync();
+
+        await UntilFinishedAsync();
+        Assert.Equal(records.OrderByDescending(text => text[0]), _handled);
+        Assert.InRange(_calls, 40, 150);
+    }
+
+    [Fact]
+    public async Task WaitingKey_HasThousandsOfGaps_NextOwnerSkipsExactlyTheOtherKeys()
+    {
+        FailWith("a0", new FormatException());
+        string[] records = [.. Enumerable.Range(0, 9000).Select(number => $"{"abc"[number % 3]}{number}")];
+        Start(string.Join(' ', records));
+        await UntilAsync(() => _handled.Count == 6000);
+
+        await _pending.DrainAsync(isLost: false);
+
+        Handover next = new();
+        next.Inherit(FinishedOffsets.Parse(new(0, _pending.FinishedAbove(0)!.Format(0, 4096)))!, commit: 0, epoch: 0);
+        Assert.Equal(_handled, records.Where((text, offset) => next.Skips(RecordOf(text, offset))));
     }
 
     [Fact]
@@ -194,6 +244,13 @@ public sealed class KeyOrderTests : IDisposable
 
     private static string Text(ConsumerRecord record) => Encoding.UTF8.GetString(record.Value!.Value.Span);
 
+    private static ConsumerRecord RecordOf(string text, int offset, string topic = "t", RecordHeader[]? headers = null)
+    {
+        byte[] value = Encoding.UTF8.GetBytes(text);
+        ReadOnlyMemory<byte>? key = text[0] == '-' ? null : (ReadOnlyMemory<byte>?)value.AsMemory(..1);
+        return new(topic, 0, offset, key, value, headers);
+    }
+
     private void FailWith(string text, Exception error) =>
         _handle = (record, _) => Text(record) == text ? throw error : Task.CompletedTask;
 
@@ -224,9 +281,7 @@ public sealed class KeyOrderTests : IDisposable
         _pending = new(new(_runner, concurrency, TimeProvider.System), new RetryTopics(options).Stages[topic], options);
         foreach ((int offset, string text) in records.Split(' ').Index())
         {
-            byte[] value = Encoding.UTF8.GetBytes(text);
-            ReadOnlyMemory<byte>? key = text[0] == '-' ? null : (ReadOnlyMemory<byte>?)value.AsMemory(..1);
-            _pending.Add(new(topic, 0, offset, key, value, offset == 0 ? firstHeaders : null));
+            _pending.Add(RecordOf(text, offset, topic, offset == 0 ? firstHeaders : null));
         }
 
         _pending.Dispatch();
@@ -234,6 +289,7 @@ public sealed class KeyOrderTests : IDisposable
 
     private async ValueTask HandleAsync(IReadOnlyList<ConsumerRecord> records, CancellationToken stopping)
     {
+        Interlocked.Increment(ref _calls);
         foreach (ConsumerRecord record in records)
         {
             await _handle(record, stopping);

@@ -53,6 +53,9 @@ internal sealed class ShopRun(ShopNodes nodes, KafkaTestCluster registry, HttpCl
             await Shell.RunAsync("bash", ["-c", $"kill {shop.Id}"]);
             await shop.WaitForExitAsync().WaitAsync(Limit);
             Assert.Equal(0, shop.ExitCode);
+
+            // A record with a key is retried in place, which only the log shows.
+            Assert.DoesNotContain("Later records with its key wait for it", await File.ReadAllTextAsync(LogFile));
             Console.WriteLine("ok service: no retry, no dead letter, and exit code 0 after SIGTERM");
         }
         finally

@@ -42,12 +42,13 @@ internal static class CleanableLog
             }
         }
 
+        bool isQuiet = nowMs - log.State.LastAppendMs > options.SegmentMs;
         return new CleanableRange(
             firstDirty,
             firstUncleanable,
             BytesBetween(segments, long.MinValue, firstDirty),
             BytesBetween(segments, Math.Min(firstDirty, firstUncleanable), firstUncleanable),
-            earliestMs < nowMs - options.CompactionDeadlineMs(isQuiet: nowMs - log.State.LastAppendMs > options.SegmentMs));
+            earliestMs < nowMs - options.CompactionDeadlineMs(isQuiet));
     }
 
     /// <summary>True if the active segment has had records for longer than its roll time. Any thread.</summary>

@@ -72,7 +72,7 @@ public abstract class InboxTests(DatabaseFixture? server) : Shop(server)
     [InlineData("batch")]
     public async Task Record_HandledAsARetryAndThenDeliveredAgain_IsSkipped(string kind)
     {
-        await Orders.ProduceAsync("a", "retry");
+        await Orders.ProduceAsync(null!, "retry"); // without a key, it goes through a retry topic
         IHost first = await StartWorkerAsync(kind);
         await AssertItemsAsync("retry");
 

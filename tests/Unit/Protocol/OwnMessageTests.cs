@@ -25,8 +25,7 @@ public sealed class OwnMessageTests
             one, new() { NodeId = 1, Host = "h", Port = 2, FoundedMs = 3, FirstChecksum = 4, StaticVoters = [5] },
             "10100:000000000001" + new string('0', 32) + "02680000000200000000000000030000000000000004"
             + "FFFFFFFFFFFFFFFF020000000500"));
-        Pin(
-            OwnMessages.FileSettings, new() { Settings = [new() { Name = "n", Value = 2 }] },
+        Pin(OwnMessages.FileSettings, new() { Settings = [new() { Name = "n", Value = 2 }] },
             "10100:000002026E000000020000");
         Pin(OwnMessages.CommittedOffset, 258, "10000:0000000000000102");
         Pin(OwnMessages.RemovedTo, 258, "10000:0000000000000102");

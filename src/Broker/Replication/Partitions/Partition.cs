@@ -146,7 +146,7 @@ public sealed partial class Partition
 
         using WakeScope wakes = _services.OpenWakes();
         kept.Appends.ForEach(append => _waiting.Add(append, wakes));
-        UnblockAcksOne();
+        SubmitProposal(_waiting.ProposeForAcksOne());
     });
 
     /// <summary>Writes everything that is queued, in one write.</summary>
@@ -292,7 +292,7 @@ public sealed partial class Partition
 
         OnWritten();
         _burst.Finish(_waiting);
-        UnblockAcksOne();
+        SubmitProposal(_waiting.ProposeForAcksOne());
     }
 
     private void OnAppend(LeaderAppend append, int leaderEpoch, Action<LogAppendResult> appended)
@@ -396,10 +396,8 @@ public sealed partial class Partition
         }
 
         _waiting.ReleaseAcksOne(wakes);
-        UnblockAcksOne();
+        SubmitProposal(_waiting.ProposeForAcksOne());
     }
-
-    private void UnblockAcksOne() => SubmitProposal(_waiting.HasAcksOne ? _state.ProposeEndOfEligibility() : null);
 
     private void MoveHighWatermark(WakeScope wakes)
     {

@@ -13,7 +13,9 @@ internal sealed class WaitingAppends(ReplicationState state)
     private readonly AckQueue _all = new();
     private AckQueue? _one; // created lazily: most producers use acks=all
 
-    public bool HasAcksOne => _one is { IsEmpty: false };
+    /// <summary>Returns the proposal without which the waiting appends with acks=1 cannot be acknowledged, or null.
+    /// </summary>
+    public IsrProposal? ProposeForAcksOne() => _one is { IsEmpty: false } ? state.ProposeEndOfEligibility() : null;
 
     /// <summary>Acknowledges a written append if that is due, and otherwise lets it wait.</summary>
     public void Add(PartitionAppend append, WakeScope wakes)

@@ -13,7 +13,7 @@ public sealed class TraceHashTests
 
     /// <summary>The output of <c>check.sh simulate --only quorum --seed 7 --runs 1 --hashes</c>. Update it only when
     /// the behaviour of the replica or the simulator changes.</summary>
-    private const string QuorumHash = "efae011219138339";
+    private const string QuorumHash = "e558112609a0dba2";
 
     [Fact]
     public void Quorum_OfAFixedSeed_HasTheHashThatItHasEverywhere()

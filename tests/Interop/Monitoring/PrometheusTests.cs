@@ -30,7 +30,9 @@ public sealed class PrometheusTests(MonitoredNodes cluster, ITestOutputHelper ou
         await cluster.ProduceAsync("orders", Enumerable.Range(0, 60).Select(i => $"{i}\t{i}"));
         await cluster.ToolAsync("consume", "orders", "--group", "g", "--from-beginning", "--until-end");
         await Wait.UntilAsync(() => HasDataAsync("sum(up) == 3"), prometheus.ToString);
-        string[] queries = [.. Dashboards.Queries()];
+
+        // This gauge exists only after such an election. alert-cases.yml tests its rule.
+        string[] queries = [.. Dashboards.Queries().Except(["kraftsharp_unclean_election_age_seconds"])];
         foreach (string query in queries)
         {
             await Wait.UntilAsync(

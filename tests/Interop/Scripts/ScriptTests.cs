@@ -61,7 +61,7 @@ public sealed class ScriptTests : IDisposable
 
     [Fact]
     public async Task Pack_AfterEachChange_GivesANewVersion() => Assert.Matches(
-        @"^0\.9\.1\n0\.9\.1\.\d+\n0\.9\.2\n$", await RunAsync(FakeSdk + """
+        @"^1\.0\.1\n1\.0\.1\.\d+\n1\.0\.2\n$", await RunAsync(FakeSdk + """
             git init -q; commit; scripts/pack.sh >&2
             echo two >src/code; scripts/pack.sh >&2
             commit; scripts/pack.sh >&2

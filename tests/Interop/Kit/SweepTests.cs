@@ -128,9 +128,13 @@ public sealed class SweepTests
 
     private static void Copy(string servers, CancellationToken stopping)
     {
-        using var producer = new Confluent.Kafka.ProducerBuilder<string, string>(
-            new Confluent.Kafka.ProducerConfig { BootstrapServers = servers, TransactionalId = "copier" })
-            .SetLogHandler((_, _) => { }).Build();
+        // Without these two settings, librdkafka can block in SendOffsetsToTransaction after a kill of the group's
+        // coordinator. See docs/reference/tested-with.md.
+        Confluent.Kafka.ProducerConfig config = new() { BootstrapServers = servers, TransactionalId = "copier" };
+        config.Set("connections.max.idle.ms", "10000");
+        config.Set("metadata.recovery.strategy", "none");
+        using var producer =
+            new Confluent.Kafka.ProducerBuilder<string, string>(config).SetLogHandler((_, _) => { }).Build();
         using var consumer = new Confluent.Kafka.ConsumerBuilder<string, string>(new Confluent.Kafka.ConsumerConfig
         {
             BootstrapServers = servers,

@@ -4,8 +4,8 @@ using Microsoft.EntityFrameworkCore.Update;
 
 namespace KRaftSharp.Client.EntityFrameworkCore;
 
-/// <summary>What a save has written to one row in a transaction of the application, as far as it shows after a
-/// rollback whether the context still believes in that write.</summary>
+/// <summary>One row's write by a save in a transaction of the application. After a rollback, it shows
+/// whether the context still believes in that write.</summary>
 internal sealed class SavedRow
 {
     // Null after a delete, because EF Core no longer tracks that entry.

@@ -20,7 +20,7 @@ internal sealed class UnsavedEvent(KafkaOutboxRow row, Type type, EntityEntry? t
     /// <summary>The latest attempt to fill the row.</summary>
     public Task Serializing { get; private set; } = serialize();
 
-    /// <summary>What a retry must repeat. The row must be filled.</summary>
+    /// <summary>The content that a retry must repeat. The row must be filled.</summary>
     public EventContent Content => field ??= EventContent.Of(row);
 
     /// <summary>The moment of the first <c>Add</c>. The repetition of a retry does not change it.</summary>

@@ -1,6 +1,6 @@
 namespace KRaftSharp.Client.Consumer;
 
-/// <summary>What a worker tells its handler about the present call for a record.</summary>
+/// <summary>The facts about a handler's present call for a record.</summary>
 public sealed class HandlerCall
 {
     /// <summary>A first attempt without a deadline.</summary>

@@ -15,7 +15,7 @@ internal sealed class ReadLoop(Assignment assignment, bool commitsAutomatically)
     private bool _hasHandler;
     private Ending _ending;
 
-    /// <summary>How the last stream has ended, until the application reads on.</summary>
+    /// <summary>The way in which the last stream has ended, until the application reads on.</summary>
     private enum Ending
     {
         None,

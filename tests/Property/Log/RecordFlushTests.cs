@@ -6,7 +6,7 @@ using KRaftSharp.Tests.Property.Simulation.Disk;
 
 namespace KRaftSharp.Tests.Property.Log;
 
-/// <summary>What a power loss leaves after the flush that precedes an acknowledgement.</summary>
+/// <summary>The state that a power loss leaves after the flush that precedes an acknowledgement.</summary>
 public sealed class RecordFlushTests
 {
     private readonly LogWorld _world = new(new Prng(1), new LogOptions { FlushMessages = 1 });

@@ -18,8 +18,8 @@ internal sealed class FlushWait(
     private Round? _round;
     private int _lateCount;
 
-    /// <summary>How long the leader may hold the next fetch. A late partition cannot acknowledge its records before
-    /// that fetch has returned.</summary>
+    /// <summary>The longest time for which the leader may hold the next fetch. A late partition cannot acknowledge its
+    /// records before that fetch has returned.</summary>
     public int MaxPollMs => _lateCount > 0 ? LeastPatienceMs : int.MaxValue;
 
     public void Begin(List<FetchedPartition> due)

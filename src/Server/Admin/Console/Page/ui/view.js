@@ -4,6 +4,8 @@ import { empty, note, options } from './widgets.js';
 
 /** The labels of tabs whose addresses have another word. @type {Record<string, string>} */
 const TAB_LABELS = { Configs: 'Settings', Story: 'Metadata log' };
+const POLL_MS = 3000, RETRY_MS = 2000, OVERDUE_MS = 10_000;
+const OVERDUE = 'The node is slow to respond, so this part of the page may be outdated.';
 
 /** One visit of a page. Its state is the query of the address, and its timers end with it. */
 export class View {
@@ -35,35 +37,57 @@ export class View {
     for (const [names, refresh] of this.#watchers) if (names.some(name => name in changes)) refresh();
   }
 
-  /** An element that shows `render(await load())`. It reloads after each action, `every` ms, when a `watch`ed parameter
-   *  changes, and on `events`. After an error it keeps the last data, dimmed. `initial` is the first content. */
-  panel(load, render, { every, watch = [], events = [], initial } = {}) {
-    const error = h('div'), body = h('div', initial ?? h('p.empty.loading', 'Loading…'));
-    let timer, isLoading = false, isOutdated = false;
+  /** Runs `task` now, and again after each action, `every` ms after its end, when a `watch`ed parameter changes, and on
+   *  `events`. Runs never overlap, and a hidden tab does not poll. A task that returns false is not polled again.
+   *  `signal` ends it before the view does, such as that of a dialog. */
+  follow(task, { every = POLL_MS, watch = [], events = [], signal = this.signal } = {}) {
+    const lifetime = AbortSignal.any([signal, this.signal]);
+    let timer, isRunning = false, isOutdated = false;
     const poll = ms => { timer = setTimeout(() => document.hidden ? poll(ms) : refresh(), ms); };
     const refresh = async () => {
-      isOutdated = isLoading;
-      if (isLoading || this.signal.aborted) return;
+      isOutdated = isRunning;
+      if (isRunning || lifetime.aborted) return;
       clearTimeout(timer);
-      isLoading = true;
-      let failure = null;
+      isRunning = true;
+      let delay = every;
       try {
-        fill(body, render(await load()));
-      } catch (caught) {
-        failure = caught;
-        if (caught instanceof TypeError) reportError(caught);
+        if (await task() === false) delay = null;
+      } catch (error) {
+        if (error instanceof TypeError) reportError(error);
+        delay = Math.min(every, RETRY_MS);
       }
-      const isFinal = [400, 401, 403, 501].includes(failure?.status);
-      if (isFinal || failure?.status === 404 || body.querySelector('.loading')) fill(body);
-      fill(error, failure && note(isFinal ? 'warn' : 'bad', failure.message));
-      body.classList.toggle('stale', !!failure);
-      isLoading = false;
+      isRunning = false;
       if (isOutdated) refresh();
-      else if (!isFinal && (every || failure)) poll(every ?? 2000);
+      else if (delay !== null) poll(delay);
     };
-    for (const name of ['changed', ...events]) this.on(name, refresh);
+    for (const name of ['changed', ...events]) on(name, refresh, lifetime);
     this.#watchers.push([watch, refresh]);
     refresh();
+  }
+
+  /** An element that shows `render(await load())`, and keeps it current with the options of `follow`. After an error,
+   *  and while a response is overdue, it keeps the last data, dimmed. `initial` is the first content. */
+  panel(load, render, { initial, ...when } = {}) {
+    const error = h('div'), body = h('div', initial ?? h('p.empty.loading', 'Loading…'));
+    const warn = message => {
+      fill(error, message);
+      body.classList.toggle('stale', !!message);
+    };
+    this.follow(async () => {
+      const overdue = setTimeout(() => warn(note('warn', OVERDUE)), OVERDUE_MS);
+      try {
+        fill(body, render(await load()));
+        warn(null);
+      } catch (failure) {
+        const isFinal = [400, 401, 403, 501].includes(failure.status);
+        if (isFinal || failure.status === 404 || body.querySelector('.loading')) fill(body);
+        warn(note(isFinal ? 'warn' : 'bad', failure.message));
+        if (isFinal) return false;
+        throw failure;
+      } finally {
+        clearTimeout(overdue);
+      }
+    }, when);
     return h('div.panel', error, body);
   }
 

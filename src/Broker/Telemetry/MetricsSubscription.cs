@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
-using KRaftSharp.Broker.Network.Requests;
 using KRaftSharp.Protocol.Patterns;
 using KRaftSharp.Quorum.Configs;
 

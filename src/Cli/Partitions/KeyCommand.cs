@@ -1,7 +1,8 @@
 using System.CommandLine;
 using System.Text;
 using KRaftSharp.Cli.Output;
-using KRaftSharp.Cli.Records;
+using KRaftSharp.Cli.Records.Produce;
+using KRaftSharp.Cli.Records.Schemas;
 using KRaftSharp.Cli.Subjects;
 using KRaftSharp.Cli.Topics;
 using KRaftSharp.Client.Metadata;

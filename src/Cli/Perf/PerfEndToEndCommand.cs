@@ -3,6 +3,7 @@ using System.Diagnostics;
 using KRaftSharp.Broker.Network.Requests;
 using KRaftSharp.Cli.Output;
 using KRaftSharp.Cli.Records;
+using KRaftSharp.Cli.Records.Produce;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Consumer;
 using KRaftSharp.Client.Metadata;

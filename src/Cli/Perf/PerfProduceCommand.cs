@@ -2,7 +2,7 @@ using System.CommandLine;
 using System.Diagnostics;
 using KRaftSharp.Broker.Network.Requests;
 using KRaftSharp.Cli.Output;
-using KRaftSharp.Cli.Records;
+using KRaftSharp.Cli.Records.Produce;
 using KRaftSharp.Cli.Topics;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;

@@ -1,11 +1,12 @@
 using System.CommandLine;
 using System.Text.Json;
 using KRaftSharp.Cli.Records;
+using KRaftSharp.Cli.Records.Consume;
 using KRaftSharp.Cli.Topics;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Client.Metadata;
 using KRaftSharp.Operations;
-using KRaftSharp.Server.Admin.Search;
+using KRaftSharp.Operations.Search;
 
 namespace KRaftSharp.Cli.Search;
 

@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.Json;
 using KRaftSharp.Cli.Output;
 using KRaftSharp.Cli.Records;
+using KRaftSharp.Cli.Records.Consume;
 using KRaftSharp.Cli.Subjects;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;

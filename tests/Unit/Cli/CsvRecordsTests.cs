@@ -1,6 +1,6 @@
 using System.Text;
 using KRaftSharp.Cli.Input;
-using KRaftSharp.Cli.Records;
+using KRaftSharp.Cli.Records.Produce;
 using KRaftSharp.Client.Producer;
 
 namespace KRaftSharp.Tests.Unit.Cli;

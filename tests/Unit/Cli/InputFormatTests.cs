@@ -1,10 +1,10 @@
 using System.Text;
 using KRaftSharp.Cli.Groups;
-using KRaftSharp.Cli.Records;
+using KRaftSharp.Cli.Records.Produce;
 using KRaftSharp.Cli.Security;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Producer;
-using KRaftSharp.Server.Admin.Search.Decoding;
+using KRaftSharp.Operations.Search.Decoding;
 
 namespace KRaftSharp.Tests.Unit.Cli;
 

@@ -1,5 +1,6 @@
 using System.Text;
 using KRaftSharp.Cli.Records;
+using KRaftSharp.Cli.Records.Consume;
 using KRaftSharp.Client;
 using KRaftSharp.Protocol.Compression;
 using KRaftSharp.Protocol.Records;

@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Json;
 using KRaftSharp.Cli.Output;
 using KRaftSharp.Cli.Records;
+using KRaftSharp.Cli.Records.Consume;
 using KRaftSharp.Client;
 using KRaftSharp.Protocol.Compression;
 using KRaftSharp.Protocol.Primitives;

@@ -2,6 +2,7 @@ using KRaftSharp.Broker.Groups;
 using KRaftSharp.Broker.Network.Requests;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
+using KRaftSharp.Protocol.Patterns;
 
 namespace KRaftSharp.Broker.Handlers.Groups;
 

@@ -3,6 +3,7 @@ using KRaftSharp.Broker.Network.Requests;
 using KRaftSharp.Broker.Transactions;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
+using KRaftSharp.Protocol.Patterns;
 using KRaftSharp.Protocol.Scheduling;
 
 namespace KRaftSharp.Broker.Handlers.Transactions;

@@ -4,12 +4,12 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using KRaftSharp.Operations;
+using KRaftSharp.Operations.Search.Decoding;
+using KRaftSharp.Operations.Search.Matching;
 using KRaftSharp.Protocol.Records;
 using KRaftSharp.Registry;
 using KRaftSharp.Server.Admin.Budget;
 using KRaftSharp.Server.Admin.Json;
-using KRaftSharp.Server.Admin.Search.Decoding;
-using KRaftSharp.Server.Admin.Search.Matching;
 using KRaftSharp.Server.Admin.Search.Scanning;
 
 namespace KRaftSharp.Server.Admin.Search;

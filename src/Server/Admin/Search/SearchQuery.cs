@@ -1,11 +1,11 @@
 using KRaftSharp.Operations;
+using KRaftSharp.Operations.Search.Decoding;
+using KRaftSharp.Operations.Search.Matching;
 using KRaftSharp.Quorum.Acls;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Quorum.Topics;
 using KRaftSharp.Registry;
 using KRaftSharp.Server.Admin.Http;
-using KRaftSharp.Server.Admin.Search.Decoding;
-using KRaftSharp.Server.Admin.Search.Matching;
 using KRaftSharp.Server.Admin.Search.Scanning;
 using KRaftSharp.Server.Admin.Services;
 

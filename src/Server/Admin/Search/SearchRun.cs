@@ -1,3 +1,4 @@
+using KRaftSharp.Operations.Search;
 using KRaftSharp.Quorum.Acls;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Server.Admin.Budget;

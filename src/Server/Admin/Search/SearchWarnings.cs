@@ -1,6 +1,6 @@
 using System.Text;
 using System.Text.RegularExpressions;
-using KRaftSharp.Server.Admin.Search.Matching;
+using KRaftSharp.Operations.Search.Matching;
 using KRaftSharp.Server.Admin.Search.Scanning;
 
 namespace KRaftSharp.Server.Admin.Search;

@@ -1,8 +1,8 @@
 using System.Buffers.Binary;
 using System.Text.RegularExpressions;
+using KRaftSharp.Operations.Search.Matching;
 using KRaftSharp.Protocol.Compression;
 using KRaftSharp.Protocol.Records;
-using KRaftSharp.Server.Admin.Search.Matching;
 
 namespace KRaftSharp.Server.Admin.Search.Scanning;
 

@@ -1,7 +1,7 @@
 using System.Globalization;
+using KRaftSharp.Operations.Search.Matching;
 using KRaftSharp.Protocol.Compression;
 using KRaftSharp.Protocol.Records;
-using KRaftSharp.Server.Admin.Search.Matching;
 
 namespace KRaftSharp.Server.Admin.Search.Scanning;
 

@@ -1,12 +1,12 @@
 using System.Text;
 using KRaftSharp.Broker.Replication.Reading;
 using KRaftSharp.Log;
+using KRaftSharp.Operations.Search.Matching;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Compression;
 using KRaftSharp.Protocol.Records;
 using KRaftSharp.Server.Admin.Budget;
 using KRaftSharp.Server.Admin.Search;
-using KRaftSharp.Server.Admin.Search.Matching;
 using KRaftSharp.Server.Admin.Search.Scanning;
 using KRaftSharp.Tests.Unit.Log;
 

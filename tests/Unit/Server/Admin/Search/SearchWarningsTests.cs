@@ -1,9 +1,9 @@
 using System.Text;
 using KRaftSharp.Operations;
+using KRaftSharp.Operations.Search.Matching;
 using KRaftSharp.Protocol.Records;
 using KRaftSharp.Server.Admin.Budget;
 using KRaftSharp.Server.Admin.Search;
-using KRaftSharp.Server.Admin.Search.Matching;
 using KRaftSharp.Server.Admin.Search.Scanning;
 
 namespace KRaftSharp.Tests.Unit.Server.Admin.Search;

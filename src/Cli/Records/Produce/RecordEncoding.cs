@@ -1,0 +1,35 @@
+using System.CommandLine.Parsing;
+
+namespace KRaftSharp.Cli.Records.Produce;
+
+/// <summary>The text encoding of a record in an input line.</summary>
+internal enum RecordEncoding
+{
+    String,
+    Json,
+    Hex,
+    Msgpack,
+    Avro,
+    JsonSchema,
+    Protobuf,
+    Csv,
+}
+
+internal static class RecordEncodings
+{
+    /// <summary>The values of <c>--format</c>, in the order of <see cref="RecordEncoding"/>.</summary>
+    public static readonly string[] Names =
+        ["string", "json", "hex", "msgpack", "avro", "json-schema", "protobuf", "csv"];
+
+    public static RecordEncoding Parse(ArgumentResult argument)
+    {
+        string text = argument.Tokens[0].Value;
+        int index = Array.IndexOf(Names, text.ToLowerInvariant());
+        if (index < 0)
+        {
+            argument.AddError($"--format must be one of {string.Join(", ", Names)}, not '{text}'");
+        }
+
+        return (RecordEncoding)index;
+    }
+}

@@ -5,7 +5,8 @@ namespace KRaftSharp.Operations;
 /// <summary>The offsets of a partition's records. <paramref name="End"/> is that of the next record.</summary>
 internal sealed record LogRange(int Partition, long Start, long End);
 
-/// <summary>The forms of a topic's newest keys and values, which show what its consumers expect.</summary>
+/// <summary>The forms of a topic's newest keys and values, which show what its consumers expect, and the hashes of
+/// those keys, which show how its producers place them.</summary>
 internal sealed class NewestRecords
 {
     /// <summary>The limit of one fetch. A broker sends the first batch whole, even if it is larger.</summary>
@@ -15,10 +16,17 @@ internal sealed class NewestRecords
 
     private readonly List<PartForm> _keys = [];
     private readonly List<PartForm> _values = [];
+    private readonly List<uint[]> _keyHashes = [];
     private long _bytes;
 
     /// <summary>Sends one fetch from the start offset, and adds the records before the end offset.</summary>
     public delegate Task Fetch(NewestRecords newest, int partition, long start, long end);
+
+    /// <summary>The partition that the records are from.</summary>
+    public int Partition { get; private set; }
+
+    /// <summary>For each different key, its hashes in the order of <see cref="KeyHash.All"/>.</summary>
+    public IReadOnlyList<uint[]> KeyHashes => _keyHashes;
 
     /// <summary>Reads the last record of the partition that has got the most, and a few before it if it is small. That
     /// takes at most two fetches, because a command waits for them.</summary>
@@ -30,6 +38,7 @@ internal sealed class NewestRecords
             return newest;
         }
 
+        newest.Partition = fullest.Partition;
         long last = fullest.End - 1;
         await fetch(newest, fullest.Partition, last, fullest.End);
         if (fullest.Start < last && newest._bytes * MaxRecords <= FetchBytes)
@@ -48,11 +57,26 @@ internal sealed class NewestRecords
         if (TopicForm.FormOf(record.Key, SchemaIdHeader.Of(record, isKey: true)) is { } key)
         {
             _keys.Add(key);
+            AddHashes(record.Key);
         }
 
         if (TopicForm.FormOf(record.Value, SchemaIdHeader.Of(record, isKey: false)) is { } value)
         {
             _values.Add(value);
+        }
+    }
+
+    private void AddHashes(ReadOnlySpan<byte> key)
+    {
+        uint[] hashes = new uint[KeyHash.All.Length];
+        for (int i = 0; i < hashes.Length; i++)
+        {
+            hashes[i] = KeyHash.All[i].Of(key);
+        }
+
+        if (!_keyHashes.Exists(known => known.SequenceEqual(hashes)))
+        {
+            _keyHashes.Add(hashes);
         }
     }
 }

@@ -35,6 +35,8 @@ internal sealed record TopicForm(string Topic, bool IsKey, string? Subject)
     /// <summary>True if the newest records give the form.</summary>
     private bool IsFromRecords { get; init; }
 
+    private bool IsJsonSchema { get; init; }
+
     private string Part => IsKey ? "key" : "value";
 
     /// <summary>Returns null for a null or empty key or value, which fits any form.</summary>
@@ -57,7 +59,7 @@ internal sealed record TopicForm(string Topic, bool IsKey, string? Subject)
         bool isEnforced = IsEnforced(validation, IsKey);
         bool allowsPlainJson = !IsKey && validation is { AllowsPlainJson: true } && (isJsonSchema || Subject is null);
         TopicForm plainJson = this with { Form = PartForm.Text, Reason = $"topic '{Topic}' validates plain JSON" };
-        TopicForm withId = this with { Form = PartForm.IdInFront };
+        TopicForm withId = this with { Form = PartForm.IdInFront, IsJsonSchema = isJsonSchema };
         if (isEnforced && !allowsPlainJson)
         {
             return withId with { Reason = $"topic '{Topic}' demands a schema id", DemandsId = true };
@@ -103,6 +105,14 @@ internal sealed record TopicForm(string Topic, bool IsKey, string? Subject)
         string own = HasId && !IsWithId(form) ? "has no schema" : Describe(Certain(form));
         return fits ? null : $"The {Part} {own}, but {Reason}.";
     }
+
+    /// <summary>Like <see cref="Mismatch"/>, but only if the evidence is strong enough to refuse a record whose form
+    /// the user has not chosen. A JSON Schema alone is not, because its topic may be meant for plain JSON. Nor is a
+    /// stray byte among lines of text.</summary>
+    public string? Contradiction(PartForm? written) =>
+        (IsJsonSchema && !DemandsId) || (Form == PartForm.Text && written == PartForm.Binary)
+            ? null
+            : Mismatch(written);
 
     /// <summary>Like <see cref="Mismatch"/>, with the consequence for a record that is written.</summary>
     /// <param name="howToEncode">The front end's way to encode by the subject.</param>

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using KRaftSharp.Client.Producer;
+using KRaftSharp.Operations;
 
 namespace KRaftSharp.Cli;
 
@@ -12,13 +13,20 @@ internal sealed class PartitionerOption : Option<string?>
         : base("--partitioner")
     {
         Description = "Place records by key, whatever their original partition: murmur2 hashes like Java, "
-            + "crc32 like librdkafka and Confluent.Kafka";
+            + "crc32 like librdkafka and Confluent.Kafka, fnv1a like Sarama";
         HelpName = "hash";
-        AcceptOnlyFromAmong("murmur2", "crc32");
+        AcceptOnlyFromAmong(Array.ConvertAll(KeyHash.All, hash => hash.Name));
     }
 
     /// <param name="hash">The option's value; null keeps the partitioner of the client config.</param>
     public static ProducerOptions Apply(string? hash, ProducerOptions options) => hash is null
         ? options
-        : options with { Partitioner = hash == "crc32" ? new Crc32Partitioner() : null, IgnoreKeys = false };
+        : options with { Partitioner = PartitionerOf(hash), IgnoreKeys = false };
+
+    private static IPartitioner? PartitionerOf(string hash) => hash switch
+    {
+        "murmur2" => null,
+        "crc32" => new Crc32Partitioner(),
+        _ => KeyHash.Find(hash),
+    };
 }

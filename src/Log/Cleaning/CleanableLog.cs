@@ -42,7 +42,7 @@ internal static class CleanableLog
             }
         }
 
-        bool isQuiet = nowMs - log.State.LastAppendMs > options.SegmentMs;
+        bool isQuiet = nowMs - LastWriteMs(log, segments) > options.SegmentMs;
         return new CleanableRange(
             firstDirty,
             firstUncleanable,
@@ -85,6 +85,12 @@ internal static class CleanableLog
         this PartitionLog log, long baseOffset, long createdMs, int bufferBytes) => new(
         log.State.OpenOptions.Storage, log.Directory, baseOffset, log.Options.IndexIntervalBytes, createdMs,
         bufferBytes);
+
+    // Before this process's first append, only the timestamps tell. None of those records is younger than the start.
+    private static long LastWriteMs(PartitionLog log, LogSegment[] segments) =>
+        log.State.LastAppendMs == 0 && Array.FindLast(segments, static one => one.SizeBytes > 0) is { } last
+            ? Math.Min(last.NewestMs, last.CreatedMs)
+            : log.State.LastAppendMs;
 
     private static long BytesBetween(LogSegment[] segments, long from, long to)
     {

@@ -30,11 +30,12 @@ internal static class Batches
 
     /// <summary>Returns one record.</summary>
     /// <param name="valueBytes">Null for a tombstone.</param>
-    public static byte[] Keyed(string key, int? valueBytes = 20, RecordBatchOptions? options = null)
+    public static byte[] Keyed(
+        string key, int? valueBytes = 20, RecordBatchOptions? options = null, long timestampMs = TimeMs)
     {
         using RecordBatchBuilder builder = new(options);
         ReadOnlyMemory<byte>? value = valueBytes is { } size ? new byte[size] : default(ReadOnlyMemory<byte>?);
-        builder.Append(TimeMs, Encoding.UTF8.GetBytes(key), value);
+        builder.Append(timestampMs, Encoding.UTF8.GetBytes(key), value);
         return builder.Build().ToArray();
     }
 

@@ -125,6 +125,26 @@ public sealed class LogCleanerTests : IDisposable
         Assert.Equal([0, 1, 2, 3], KeptOffsets);
     }
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(60_000)]
+    public async Task Cleaner_NodeHasRestarted_CallsALogQuietOnlyAfterItsLastWrite(long timestampAheadMs)
+    {
+        await WriteDeletedKeyAsync("segment.ms=2000");
+        LogOptions options = Log.Options;
+        Log.Roll();
+        _node.Clock.Advance(5000);
+        _node.Append(Batches.Keyed("carol", timestampMs: _node.Clock.NowMs + timestampAheadMs));
+
+        await _node.RestartAsync(isClean: true);
+        _node.Assign(options).SetHighWatermark(4);
+        await RunAfterAsync(0);
+        Assert.Equal([0, 1, 2, 3], KeptOffsets);
+
+        await RunAfterAsync(2100);
+        Assert.Equal([1, 2, 3], KeptOffsets);
+    }
+
     [Fact]
     public async Task Cleaner_NodeHasRestarted_CountsTheAgeFromTheFirstRecord()
     {
@@ -186,6 +206,7 @@ public sealed class LogCleanerTests : IDisposable
         _node.Assign(LogLimitTests.OptionsOf($"cleanup.policy=compact~{config}"));
         _node.Append(Batches.Keyed("alice"), Batches.Keyed("bob", 1000));
         Assert.True(await _node.CleanAsync());
+        _node.Manager.WriteCleanerCheckpoint(Log); // Otherwise a restart would make the whole log dirty.
         _node.Append(Batches.Keyed("alice", valueBytes: null));
     }
 

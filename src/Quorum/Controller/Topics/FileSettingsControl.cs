@@ -75,8 +75,7 @@ internal sealed class FileSettingsControl(ControllerState state)
 
         // While a cluster comes from Apache Kafka or an earlier release, a node's first note is no edit. Its file may
         // have had these values for years, and a command may have overridden them since.
-        bool isFirstSight = noted is null && _inherited.Any(
-            id => before.Cluster.Brokers.ContainsKey(id) && !FileSettings.AreKnown(before, id));
+        bool isFirstSight = noted is null && HasUnseenFiles(before);
         MetadataImage after = before with { Mirrors = before.Mirrors.With(key, value) };
         List<VersionedRecord> changes = isFirstSight ? [] : [.. Changes(before, after)];
         ControllerDecision stored = ElrReset.Following(changes, response: null, state);
@@ -95,13 +94,16 @@ internal sealed class FileSettingsControl(ControllerState state)
         where before.Configs.For(edit.Resource).GetValueOrDefault(edit.Key, text) != text
         select Record(edit.Resource, edit.Key, edit.New!.Value);
 
-    // A file without the setting leaves the stored value as it is, so the other files alone cannot lower that.
-    private int? AgreedMinInSync(MetadataImage image)
-    {
-        int? stated = MinInSyncOf(state.Configs, image);
-        bool isLower = stated < state.Configs.BrokerInt(image.Configs, FileSettings.MinInSync);
-        return isLower && FileSettings.IsInSomeBrokers(image, FileSettings.MinInSync) ? null : stated;
-    }
+    private bool HasUnseenFiles(MetadataImage image) =>
+        _inherited.Any(id => image.Cluster.Brokers.ContainsKey(id) && !FileSettings.AreKnown(image, id));
+
+    // A file that lacks the setting or is unknown does not ask for a lower value, so the others cannot lower it alone.
+    private int? Agreed(MetadataImage image, string name, int? stated, int? stored) =>
+        stated < stored && (FileSettings.IsInSomeBrokers(image, name) || HasUnseenFiles(image)) ? null : stated;
+
+    private int? AgreedMinInSync(MetadataImage image) => Agreed(
+        image, FileSettings.MinInSync, MinInSyncOf(state.Configs, image),
+        state.Configs.BrokerInt(image.Configs, FileSettings.MinInSync));
 
     private IEnumerable<(ConfigResource Resource, string Key, int? Old, int? New)> Edits(
         MetadataImage before, MetadataImage after)
@@ -110,8 +112,11 @@ internal sealed class FileSettingsControl(ControllerState state)
             AgreedMinInSync(after));
         foreach ((string name, string topic, string key) in FileSettings.OfInternalTopics)
         {
-            yield return (ConfigResource.Topic(topic), key, InternalValueOf(before, name),
-                InternalValueOf(after, name));
+            ConfigResource resource = ConfigResource.Topic(topic);
+            string? text = before.Configs.For(resource).GetValueOrDefault(key);
+            int? stored = int.TryParse(text, CultureInfo.InvariantCulture, out int value) ? value : null;
+            yield return (resource, key, Agreed(before, name, InternalValueOf(before, name), stored),
+                Agreed(after, name, InternalValueOf(after, name), stored));
         }
     }
 }

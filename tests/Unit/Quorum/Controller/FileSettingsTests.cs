@@ -97,6 +97,20 @@ public sealed class FileSettingsTests
     }
 
     [Fact]
+    public void Minimum_OtherBrokersAreOfAnEarlierRelease_DoesNotFall()
+    {
+        Found("", ofBrokers: null);
+        _bench.CreateTopic("t");
+        SetByCommand("2");
+        _bench.Inherit();
+        Restart("min.insync.replicas=2", 0);
+
+        Restart("min.insync.replicas=1", 0);
+
+        Assert.Equal("2", Stored);
+    }
+
+    [Fact]
     public void Minimum_CommandFollowsTheEdit_WinsUntilTheNextEdit()
     {
         FoundWithTopic("min.insync.replicas=1");
@@ -202,6 +216,20 @@ public sealed class FileSettingsTests
         Restart(file, 0, 1, 2);
 
         Assert.Equal(expected, _bench.Image.Configs.For(ConfigResource.Topic(TopicNames.TransactionState))[key]);
+    }
+
+    [Theory]
+    [InlineData("transaction.state.log.min.isr=1", TopicNames.TransactionState)]
+    [InlineData("share.coordinator.state.topic.min.isr=1", TopicNames.ShareGroupState)]
+    public void InternalTopic_HasTheDefaultMinimum_FallsOnlyWhenAllFilesSaySo(string file, string topic)
+    {
+        Found("", "");
+        _bench.CreateTopic(topic, 1, 3, (Minimum, "2"));
+
+        Restart(file, 0, 1);
+        Assert.Equal("2", _bench.Image.Configs.For(ConfigResource.Topic(topic))[Minimum]);
+        Restart(file, 2);
+        Assert.Equal("1", _bench.Image.Configs.For(ConfigResource.Topic(topic))[Minimum]);
     }
 
     [Fact]

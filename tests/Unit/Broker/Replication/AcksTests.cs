@@ -138,6 +138,20 @@ public sealed class AcksTests
         Assert.Equal(next, _cluster.Nodes[2].Image.Topics.Partition(Orders.Name, 0)!.Leader);
     }
 
+    [Fact]
+    public void AcksOne_LeaderOnlyBelowTheMinimum_LeavesTheFollowerEligible()
+    {
+        ManualCluster cluster = new ManualCluster("kraftsharp.acks.leader.only=true")
+            .WithOrders("min.insync.replicas=2");
+        cluster.Fence(3);
+        cluster.Fence(2);
+
+        cluster.Connect().Produce(acks: 1).Await();
+        cluster.Advance(1000);
+
+        Assert.Equal([2], cluster.Nodes[1].Image.Topics.Partition(Orders.Name, 0)!.Elr);
+    }
+
     [Theory]
     [InlineData("kraftsharp.acks.leader.only=false", "kraftsharp.acks.leader.only=true", true)]
     [InlineData("kraftsharp.acks.leader.only=true", "min.insync.replicas=2", true)]

@@ -80,6 +80,35 @@ public sealed class ReplicationStateTests
     }
 
     [Fact]
+    public void EndOfEligibility_IsRejected_IsRepeatedAfterAPause()
+    {
+        _state.Rules = new AckRules(MinIsr: 2);
+        Lead(isr: [1]);
+        _state.Appended(10, Lag + 1);
+
+        IsrChangeResult result = _state.HandleIsrResponse(
+            _state.ProposeEndOfEligibility()!, IsrChangeResponse.Failed(ErrorCode.IneligibleReplica), Lag + 1, out _);
+
+        Assert.Equal((IsrChangeResult.Retry, 0), (result, _state.AcksOneEnd));
+        Assert.Null(_state.ProposeEndOfEligibility());
+    }
+
+    [Fact]
+    public void EndOfEligibility_AnotherFollowerLeaves_IsNeededAgain()
+    {
+        _state.Rules = new AckRules(MinIsr: 3);
+        Lead(isr: [1, 2]);
+        _state.HandleIsrResponse(_state.ProposeEndOfEligibility()!, Committed(partitionEpoch: 1, 1, 2), 0, out _);
+        Assert.Null(_state.ProposeEndOfEligibility());
+        _state.Appended(10, 0);
+
+        _state.HandleIsrResponse(_state.ProposeShrink(Lag + 1)!, Committed(partitionEpoch: 2, 1), Lag + 1, out _);
+
+        Assert.Equal(0, _state.AcksOneEnd);
+        Assert.NotNull(_state.ProposeEndOfEligibility());
+    }
+
+    [Fact]
     public void Shrink_WhileReplicasAreAdded_CommitsAloneOnlyOnceTheMetadataAllowsIt()
     {
         _state.Rules = new AckRules(MinIsr: 2);

@@ -151,6 +151,32 @@ public sealed class UncleanRecoveryTests
         Assert.Equal(leader, Partition.Leader);
     }
 
+    [Theory]
+    [InlineData(false, 1)]
+    [InlineData(true, NoLeader)]
+    public void FlushedMember_LeaderHasEndedItsEligibility_IsNotEnough(bool hasEnded, int leader)
+    {
+        Create();
+        Start(0);
+        Start(1);
+        AlterPartitionRequest.PartitionData change = new()
+        {
+            LeaderEpoch = Partition.LeaderEpoch,
+            PartitionEpoch = Partition.PartitionEpoch,
+            NewIsr = [2],
+            UnknownTags = hasEnded ? OwnMessages.EndOfEligibility.ToFields(true) : null,
+        };
+        AlterPartitionRequest.TopicData topic = new() { TopicId = _topicId, Partitions = [change] };
+        _bench.Call<AlterPartitionResponse>(
+            new AlterPartitionRequest { BrokerId = 2, BrokerEpoch = _bench.EpochOf(2), Topics = [topic] }, 2);
+        _bench.Heartbeat(2, wantFence: true);
+
+        Report(0, end: 40, isFlushed: true);
+        Report(1, end: 50, isFlushed: true);
+
+        Assert.Equal(leader, Partition.Leader);
+    }
+
     [Fact]
     public void FlushedLogs_NeitherWasInSyncToTheEnd_AreNotEnough()
     {

@@ -1,4 +1,5 @@
 using KRaftSharp.Broker.Replication.Fetching;
+using KRaftSharp.Log;
 using KRaftSharp.Protocol.Connections;
 using KRaftSharp.Protocol.Messages;
 using static KRaftSharp.Tests.Unit.Broker.Replication.Fetches;
@@ -31,6 +32,39 @@ public sealed class FollowerFlushTests
         _broker.Respond();
         Assert.Equal([(1, 1)], Acknowledged());
         Assert.Equal(500, _broker.SentFetch().Request.MaxWaitMs);
+    }
+
+    // Nothing that a test can replace runs between two looks at a log, so this needs a real second thread.
+    [Fact]
+    [Trait("Category", "Slow")]
+    public async Task Fetch_AnotherThreadEndsTheNeedForAFlushAtAnyMoment_IsAlwaysSent()
+    {
+        LogState log = _broker.Assign(leader: 2).Log.State;
+        LogOptions[] options = [log.Options, log.Options with { FlushMessages = int.MaxValue }];
+        using CancellationTokenSource end = new();
+        Task other = Task.Factory.StartNew(
+            () =>
+            {
+                for (int i = 0; !end.IsCancellationRequested; i ^= 1)
+                {
+                    log.Options = options[i];
+                }
+            },
+            CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+
+        try
+        {
+            for (int offset = 0; offset < 3000; offset++)
+            {
+                _broker.Respond(Records([offset]));
+                Assert.Equal([(0, offset + 1)], Acknowledged());
+            }
+        }
+        finally
+        {
+            await end.CancelAsync();
+            await other;
+        }
     }
 
     [Fact]

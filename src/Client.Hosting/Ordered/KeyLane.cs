@@ -36,8 +36,8 @@ internal sealed class KeyLane(PendingRecords partition)
     /// <summary>True once the first unfinished record has failed and waits in its place.</summary>
     public bool IsStuck { get; set; }
 
-    /// <summary>The number of unfinished <see cref="Records"/> while the first of them waits for a retry; otherwise
-    /// zero.</summary>
+    /// <summary>While the first unfinished record waits for a retry, the number of records with its key that are not
+    /// <see cref="Behind"/>; otherwise zero.</summary>
     public int Delayed { get; set; }
 
     /// <summary>The records that are being handled or copied; null during a wait.</summary>

@@ -291,8 +291,7 @@ internal sealed class PendingRecords : IDisposable
             ConsumerRecord last = _lastFinished?.Offset > part[^1].Offset ? _lastFinished : part[^1];
             _lastFinished = _count > 0 ? last : null; // an idle partition must not hold on to a record's bytes
             lane.Finished += part.Count;
-            _delayed -= lane.Delayed;
-            (lane.IsStuck, lane.Delayed) = (false, 0);
+            EndDelay(lane);
             if (_room is not null && !IsFull(_roomBytes))
             {
                 _room.SetResult();
@@ -311,12 +310,14 @@ internal sealed class PendingRecords : IDisposable
         }
     }
 
-    /// <summary>Notes that the record of a key's own lane waits for a retry.</summary>
+    /// <summary>Notes that a lane's record waits for a retry, and with it the later records of its key.</summary>
     public void BeginDelay(KeyLane lane)
     {
         lock (_lock)
         {
-            int unfinished = lane.Records.Length - lane.Finished;
+            int key = KeyOf(lane.Records[lane.Finished]);
+            int unfinished = lane.Records.Skip(lane.Finished).Concat(lane.IsShared ? _backlog : [])
+                .Count(record => KeyOf(record) == key);
             _delayed += unfinished - lane.Delayed;
             (lane.IsStuck, lane.Delayed) = (true, unfinished);
         }
@@ -353,7 +354,8 @@ internal sealed class PendingRecords : IDisposable
             own.Behind.Enqueue(record);
             _gaps++;
             shared.Finished++;
-            (shared.IsStuck, shared.Running) = (false, null);
+            shared.Running = null;
+            EndDelay(shared);
             _dispatcher.Offer(this);
         }
     }
@@ -425,6 +427,13 @@ internal sealed class PendingRecords : IDisposable
         }
 
         return free;
+    }
+
+    private void EndDelay(KeyLane lane)
+    {
+        _delayed -= lane.Delayed;
+        lane.Delayed = 0;
+        lane.IsStuck = false;
     }
 
     private KeyLane Start(KeyLane lane, Queue<ConsumerRecord> source, int count)

@@ -339,12 +339,8 @@ internal sealed class RecordRunner : LaneRunner
 
         TimeSpan Wait()
         {
-            // The proof must come from other keys, so the records behind this one must not fill the partition.
-            if (!lane.IsShared)
-            {
-                lane.Partition.BeginDelay(lane);
-            }
-
+            // The proof must come from other keys, so the records of this key must not fill the partition.
+            lane.Partition.BeginDelay(lane);
             ShowWait(record, lane, failure.Error);
             return _retryPause;
         }

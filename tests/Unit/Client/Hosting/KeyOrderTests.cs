@@ -113,6 +113,37 @@ public sealed class KeyOrderTests : IDisposable
         Assert.False(_pending.IsFull(long.MaxValue));
     }
 
+    [Theory]
+    [InlineData(null, "a", false)]
+    [InlineData(100, "a", false)]
+    [InlineData(null, "abcdefgh", true)]
+    public async Task FirstFailure_NeedsProof_OnlyOtherKeysFillThePartition(int? batchSize, string keys, bool isFull)
+    {
+        _handle = (_, _) => throw new DatabaseError();
+
+        Start(string.Join(' ', Enumerable.Range(0, 1500).Select(it => $"{keys[it % keys.Length]}{it}")), 1, batchSize);
+
+        await UntilAsync(() => _state.WaitReason is not null);
+        Assert.Equal(isFull, _pending.IsFull(long.MaxValue));
+    }
+
+    [Fact]
+    public async Task FirstFailure_IsProvedByALaterKey_RecordsOfItsKeyCountAgainAfterTheRetry()
+    {
+        _handle = (record, _) => Text(record) == "a0" && record.Call.Attempt == 1 ? throw new DatabaseError()
+            : Task.CompletedTask;
+        Start("a0 a1 a2");
+        await UntilAsync(() => _state.WaitReason is not null);
+
+        _pending.Add(RecordOf("b3", 3));
+        await _time.FireNextAsync();
+        await _time.FireNextAsync();
+
+        await UntilFinishedAsync();
+        Assert.Equal(["b3", "a0", "a1", "a2"], _handled);
+        Assert.False(_pending.HasDelayedKey);
+    }
+
     [Fact]
     public async Task WaitingKey_InABatchWorker_ItAndTheOthersStillGetBatches()
     {

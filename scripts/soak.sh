@@ -6,6 +6,7 @@
 #   groups         a consumer group of another client, while members join and die
 #   share          a share group of Java's client, while members join and die
 #   queue          our queue workers with long jobs, while an instance and a node are killed
+#   worker         our ordinary workers with a waiting key, while they are replaced and killed
 #   exactly-once   consume, transform and produce, while nodes and the client are killed
 #   compaction     compacted topics under load
 #   operations     voter changes, reassignment, a failed disk, a downgrade, a replaced broker

@@ -143,7 +143,7 @@ jobs:
             command: scripts/soak.sh client && scripts/soak.sh compaction && scripts/soak.sh operations
             kafka: true
           - name: soak-service
-            command: scripts/soak.sh service && scripts/soak.sh queue && scripts/soak.sh outbox
+            command: scripts/soak.sh service && scripts/soak.sh queue && scripts/soak.sh worker && scripts/soak.sh outbox
             kafka: true
           - name: soak-java
             command: scripts/soak.sh groups java && scripts/soak.sh exactly-once java && scripts/soak.sh share

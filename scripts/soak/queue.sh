@@ -8,31 +8,7 @@
 set -euo pipefail
 # shellcheck source=scripts/lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../lib/common.sh"
+# shellcheck source=scripts/lib/workers.sh
+source "$root/scripts/lib/workers.sh"
 
-program=tests/Interop/bin/Release/net11.0/KRaftSharp.Tests.Interop.dll
-scenario=(dotnet "$root/$program" queue)
-native=''
-while [ $# -gt 0 ]; do
-  case $1 in
-    --native) native=1; shift ;;
-    --with)
-      need_value "$@"
-      clone=$(cd "$2" && pwd)
-      build_project "$clone/tests/Interop"
-      scenario+=(--other "$clone/$program")
-      shift 2 ;;
-    *) no_options "$1"; shift ;;
-  esac
-done
-build_project tests/Interop
-if [ -n "$native" ]; then
-  build_native
-  "${scenario[@]}" --native "${tool_command[0]}"
-else
-  "${scenario[@]}"
-fi
-if has_kafka; then
-  require_kafka
-  echo "Apache Kafka:"
-  "${scenario[@]}" --kafka "$kafka_jars"
-fi
+soak_workers queue "$@"

@@ -67,9 +67,14 @@ internal static class Program
             return await ReportAsync(QueueRun.RunAsync(queueOptions));
         }
 
-        if (arguments is ["queue-instance", var servers])
+        if (arguments is ["worker", .. var workerOptions])
         {
-            return await ReportAsync(QueueInstance.RunAsync(servers));
+            return await ReportAsync(WorkerRun.RunAsync(workerOptions));
+        }
+
+        if (arguments is ["instance", .. var instance])
+        {
+            return await ReportAsync(InstanceProgram.RunAsync(instance));
         }
 
         if (arguments is ["stack", .. var choice])

@@ -10,8 +10,8 @@ namespace KRaftSharp.Tests.Interop.Queues;
 /// <summary>Three queue workers handle jobs, some longer than their lock, while an instance and then a node are killed.
 /// Each job must be finished, and only an interrupted one may begin twice. Further jobs fail in an outage that has
 /// both kills too, and are retried with the ACLs that the manual names.</summary>
-/// <param name="otherRelease">This program as another release has built it, or null. Every second instance runs that,
-/// and in a second outage all instances are rolled back to it.</param>
+/// <param name="otherRelease">The <see cref="InstanceProgram"/> with the client of another release, or null. Every
+/// second instance runs that, and in a second outage all instances are rolled back to it.</param>
 internal sealed class QueueRun(ThreeNodes nodes, KafkaAdmin admin, KafkaProducer producer, string? otherRelease)
 {
     private const string Name = QueueInstance.Name;
@@ -86,7 +86,7 @@ internal sealed class QueueRun(ThreeNodes nodes, KafkaAdmin admin, KafkaProducer
         {
             bool isOther = otherRelease is not null && (areRolledBack || _instances.Count % 2 == 1);
             string program = isOther ? otherRelease! : typeof(QueueRun).Assembly.Location;
-            string[] arguments = [program, "queue-instance", nodes.Bootstrap];
+            string[] arguments = [program, "instance", Name, nodes.Bootstrap];
             _instances.Add(new("dotnet", arguments, new Dictionary<string, string>()));
         }
     }

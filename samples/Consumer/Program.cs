@@ -18,10 +18,6 @@ await using KafkaConsumer consumer = KafkaConsumer.Create(new ConsumerOptions { 
 TopicView view = await consumer.TopicAsync(topic, stop.Token);
 TopicPartition[] partitions = [.. view.Partitions.Select(partition => new TopicPartition(topic, partition.Index))];
 consumer.Assign(partitions);
-foreach (TopicPartition partition in partitions)
-{
-    consumer.SeekToBeginning(partition);
-}
 
 try
 {

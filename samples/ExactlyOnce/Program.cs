@@ -36,7 +36,6 @@ async Task CopyAsync()
     {
         BootstrapServers = servers,
         GroupId = "exactly-once",
-        OffsetReset = OffsetReset.Earliest,
         EnableAutoCommit = false, // the transaction commits offsets and outputs together
         SessionTimeout = TimeSpan.FromSeconds(6), // then the partitions of a killed instance move
     });

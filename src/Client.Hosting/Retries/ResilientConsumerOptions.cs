@@ -83,7 +83,7 @@ public sealed class ResilientConsumerOptions
 
         // With an eager assignor, all instances would stop while a rebalance waits for one that has crashed.
         ConsumerOptions options = (Consumer with { EnableAutoCommit = false })
-            .WithDefaults(OffsetReset.Earliest, [new PerTopicAssignor(poolsSmallTopics: false)]);
+            .WithDefaultAssignors([new PerTopicAssignor(poolsSmallTopics: false)]);
         return KafkaConsumer.Create(options, SocketRuntime.Create(options) with { Time = clock });
     }
 

@@ -68,16 +68,9 @@ public sealed record ConsumerOptions : ClientOptions
     /// <summary><c>auto.commit.interval.ms</c>: the time between automatic commits. Default: 5 s.</summary>
     public TimeSpan AutoCommitInterval { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary><c>auto.offset.reset</c>: the start position when there is no valid offset. Default: latest; in a
-    /// worker earliest.</summary>
-    public OffsetReset OffsetReset
-    {
-        get => ConfiguredOffsetReset ?? OffsetReset.Latest;
-        init => ConfiguredOffsetReset = value;
-    }
-
-    /// <summary>Null unless <see cref="OffsetReset"/> is set.</summary>
-    internal OffsetReset? ConfiguredOffsetReset { get; init; }
+    /// <summary><c>auto.offset.reset</c>: the start position when there is no valid offset. Default: earliest.
+    /// </summary>
+    public OffsetReset OffsetReset { get; init; } = OffsetReset.Earliest;
 
     /// <summary>True if the reset policy also applies to a group that has read the topic before, as in Kafka's own
     /// consumer. The commands of the CLI that print records behave like that one.</summary>
@@ -152,10 +145,9 @@ public sealed record ConsumerOptions : ClientOptions
         return options;
     }
 
-    /// <summary>Returns a copy with other defaults, for a library that builds on the consumer. An option that the
-    /// application has set keeps its value.</summary>
-    public ConsumerOptions WithDefaults(OffsetReset offsetReset, IReadOnlyList<IPartitionAssignor> assignors) =>
-        this with { OffsetReset = ConfiguredOffsetReset ?? offsetReset, Assignors = ConfiguredAssignors ?? assignors };
+    /// <summary>Returns a copy with these assignors, unless the application has set its own.</summary>
+    public ConsumerOptions WithDefaultAssignors(IReadOnlyList<IPartitionAssignor> assignors) =>
+        this with { Assignors = ConfiguredAssignors ?? assignors };
 
     internal MembershipOptions ToMembership(Prng random) => new(this, random)
     {

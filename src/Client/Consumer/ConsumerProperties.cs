@@ -18,7 +18,7 @@ internal static class ConsumerProperties
 
     public static ConsumerOptions Read(PropertyReader reader, ConsumerOptions defaults)
     {
-        (OffsetReset? reset, TimeSpan? back) = ReadReset(reader, defaults);
+        (OffsetReset reset, TimeSpan? back) = ReadReset(reader, defaults);
         string? groupId = reader.Text("group.id") ?? defaults.GroupId;
         ConsumerOptions options = ClientProperties.Read(reader, defaults) with
         {
@@ -38,7 +38,7 @@ internal static class ConsumerProperties
             EnableAutoCommit = reader.Bool("enable.auto.commit", defaults.EnableAutoCommit && groupId is not null),
             AutoCommitInterval = reader.IntMs("auto.commit.interval.ms", defaults.AutoCommitInterval),
             ExpectsOffsetStore = bool.TryParse(reader.Peek("enable.auto.offset.store"), out bool stores) && !stores,
-            ConfiguredOffsetReset = reset,
+            OffsetReset = reset,
             OffsetResetDuration = back,
             IsolationLevel = reader.OneOf(
                 "isolation.level", "read_committed", "read_committed", "read_uncommitted") == "read_committed"
@@ -76,13 +76,13 @@ internal static class ConsumerProperties
         }
     }
 
-    private static (OffsetReset? Reset, TimeSpan? Back) ReadReset(PropertyReader reader, ConsumerOptions defaults)
+    private static (OffsetReset Reset, TimeSpan? Back) ReadReset(PropertyReader reader, ConsumerOptions defaults)
     {
         string? text = reader.Text("auto.offset.reset");
         switch (text?.ToLowerInvariant())
         {
             case null:
-                return (defaults.ConfiguredOffsetReset, defaults.OffsetResetDuration);
+                return (defaults.OffsetReset, defaults.OffsetResetDuration);
             case "latest" or "largest" or "end": // Kafka's value, then librdkafka's
                 return (OffsetReset.Latest, null);
             case "earliest" or "smallest" or "beginning":

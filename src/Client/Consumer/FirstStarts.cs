@@ -4,13 +4,16 @@ using KRaftSharp.Client.Metadata;
 
 namespace KRaftSharp.Client.Consumer;
 
-/// <summary>Makes a new group's first commit in a topic store an offset for every partition. Thread-safe.</summary>
+/// <summary>Keeps the offsets at which a new group has started, until they are stored. Thread-safe.</summary>
 /// <remarks>Once a group has an offset in a topic, a partition without one is read from its beginning, because it was
 /// added later. But a new group that starts at the end may commit partition 0 first, and another member would then read
-/// all old records of partition 1. So the consumer notes where each partition was at the group's start.</remarks>
+/// all old records of partition 1. So the consumer notes where each partition was at the group's start, and stores
+/// those offsets before its first commit in the topic, also if a transaction makes that commit.</remarks>
 internal sealed class FirstStarts(ClusterClient cluster, GroupOffsetClient commits)
 {
     private readonly ConcurrentDictionary<string, Start> _starts = [];
+
+    public bool AreAllStored => _starts.IsEmpty;
 
     /// <summary>Looks up the offsets of a topic in which the group has none, unless that was done before.</summary>
     /// <param name="timestamp">The reset policy, as a timestamp of ListOffsets.</param>
@@ -26,42 +29,30 @@ internal sealed class FirstStarts(ClusterClient cluster, GroupOffsetClient commi
     public bool IsAddedLater(TopicPartition partition) =>
         partition.Partition >= Find(partition.Topic)?.Topic.Partitions.Count;
 
-    /// <summary>Returns the offsets of a commit, together with the start offsets that its topics still lack.</summary>
+    /// <summary>Returns the start offsets that the group lacks in the topics of some partitions.</summary>
     /// <exception cref="KafkaException">The group's offsets cannot be read.</exception>
-    public async ValueTask<IReadOnlyDictionary<TopicPartition, OffsetAndMetadata>> CompleteAsync(
-        IReadOnlyDictionary<TopicPartition, OffsetAndMetadata> offsets, string group, long deadlineMs,
-        CancellationToken cancellation)
+    public async ValueTask<Dictionary<TopicPartition, OffsetAndMetadata>> MissingAsync(
+        IEnumerable<TopicPartition> partitions, long deadlineMs, CancellationToken cancellation)
     {
-        if (_starts.IsEmpty)
+        Dictionary<TopicPartition, OffsetAndMetadata> missing = [];
+        foreach (Start start in partitions.Select(it => it.Topic).Distinct().Select(Find).OfType<Start>())
         {
-            return offsets;
-        }
+            var offsets = await start.Offsets.WaitAsync(cancellation).NoContext();
 
-        Dictionary<TopicPartition, OffsetAndMetadata> all = new(offsets);
-        foreach (Start start in offsets.Keys.Select(it => it.Topic).Distinct().Select(Find).OfType<Start>())
-        {
-            foreach (var (partition, found) in await start.Offsets.WaitAsync(cancellation).NoContext())
+            // Another member may have committed since the start, and its progress must stay.
+            var stored = await commits.FetchStoredAsync(offsets.Keys, deadlineMs, cancellation).NoContext();
+            foreach (TopicPartition partition in offsets.Keys.Except(stored.Keys))
             {
-                all.TryAdd(partition, new(found.Offset, LeaderEpoch: found.LeaderEpoch));
+                missing[partition] = new(offsets[partition].Offset, LeaderEpoch: offsets[partition].LeaderEpoch);
             }
         }
 
-        // Another member may have committed since the start, and its progress must stay.
-        if (all.Keys.Except(offsets.Keys).ToArray() is [_, ..] added)
-        {
-            var stored = await commits.FetchAsync(added, new(group), deadlineMs, cancellation).NoContext();
-            foreach (TopicPartition partition in stored.Keys)
-            {
-                all.Remove(partition);
-            }
-        }
-
-        return all;
+        return missing;
     }
 
-    public void OnCommitted(IEnumerable<TopicPartition> partitions)
+    public void OnStored(IEnumerable<TopicPartition> partitions)
     {
-        foreach (TopicPartition partition in _starts.IsEmpty ? [] : partitions)
+        foreach (TopicPartition partition in partitions)
         {
             _starts.TryRemove(partition.Topic, out _);
         }

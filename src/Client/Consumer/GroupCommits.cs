@@ -73,6 +73,14 @@ internal sealed class GroupCommits
         }
     }
 
+    /// <summary>Stores the <see cref="FirstStarts"/> before a transaction commits some partitions. Any thread.
+    /// </summary>
+    /// <remarks>They are no part of the transaction. There they would stay pending until it ends, and would then
+    /// replace the progress of another member that had not seen them.</remarks>
+    public ValueTask StoreStartsAsync(IEnumerable<TopicPartition> partitions, CancellationToken cancellation) =>
+        StoreStartsAsync(
+            partitions, _cluster.Runtime.NowMs + (long)_options.ApiTimeout.TotalMilliseconds, cancellation);
+
     /// <summary>Drops the cached commits of revoked partitions, because their next owner can overwrite them.</summary>
     public void Forget(IReadOnlyCollection<TopicPartition> exceptThese)
     {
@@ -89,9 +97,8 @@ internal sealed class GroupCommits
         string group = _options.GroupId!;
         try
         {
-            var completed = await Starts.CompleteAsync(offsets, group, deadlineMs, cancellation).NoContext();
-            await SendUntilSettledAsync(completed, deadlineMs, cancellation).NoContext();
-            Starts.OnCommitted(offsets.Keys);
+            await StoreStartsAsync(offsets.Keys, deadlineMs, cancellation).NoContext();
+            await SendUntilSettledAsync(offsets, deadlineMs, cancellation).NoContext();
             Measure(error: null);
         }
         catch (KafkaException error)
@@ -107,6 +114,22 @@ internal sealed class GroupCommits
             ConsumerMetrics.Committed(_options.TelemetryId, group, tookMs, error);
             _telemetry.RecordDuration(MessagingTelemetry.Commit, tookMs, error);
         }
+    }
+
+    private async ValueTask StoreStartsAsync(
+        IEnumerable<TopicPartition> partitions, long deadlineMs, CancellationToken cancellation)
+    {
+        if (Starts.AreAllStored)
+        {
+            return;
+        }
+
+        if (await Starts.MissingAsync(partitions, deadlineMs, cancellation).NoContext() is { Count: > 0 } missing)
+        {
+            await SendUntilSettledAsync(missing, deadlineMs, cancellation).NoContext();
+        }
+
+        Starts.OnStored(partitions);
     }
 
     private async Task SendUntilSettledAsync(
@@ -181,6 +204,18 @@ internal sealed class GroupCommits
                 ? _group.Metadata
                 : new ConsumerGroupMetadata(_options.GroupId!),
             deadlineMs, cancellation);
+
+    /// <summary>Like <see cref="CommittedAsync"/>, and adds the offsets of partitions that other members may own.
+    /// </summary>
+    /// <remarks>The others come first. If one of them has an offset, the <see cref="FirstStarts"/> are stored, and the
+    /// second request finds them.</remarks>
+    public async Task<IReadOnlyDictionary<TopicPartition, OffsetAndMetadata>> CommittedWithOthersAsync(
+        IReadOnlyCollection<TopicPartition> partitions, IReadOnlyCollection<TopicPartition> others, long deadlineMs)
+    {
+        var ofOthers = await _offsets.FetchStoredAsync(others, deadlineMs, CancellationToken.None).NoContext();
+        var own = await CommittedAsync(partitions, deadlineMs, CancellationToken.None).NoContext();
+        return own.Concat(ofOthers).ToDictionary();
+    }
 
     /// <summary>Starts a background commit if one is due. A later poll handles its result.</summary>
     public void CommitWhenDue()

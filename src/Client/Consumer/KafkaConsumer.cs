@@ -14,7 +14,7 @@ namespace KRaftSharp.Client.Consumer;
 /// <code>
 /// await using KafkaConsumer consumer = KafkaConsumer.Create(new()
 /// {
-///     BootstrapServers = "127.0.0.1:19092", GroupId = "billing", OffsetReset = OffsetReset.Earliest,
+///     BootstrapServers = "127.0.0.1:19092", GroupId = "billing",
 /// });
 /// consumer.Subscribe("flights");
 /// await consumer.ConsumeAsync((record, stopping) => SaveAsync(record.Value, stopping), cancellation);
@@ -57,13 +57,7 @@ public sealed class KafkaConsumer : IAsyncDisposable, IDisposable
         _group = options.GroupId is null
             ? null
             : new ConsumerGroupClient(this, _cluster, options, _assignment, _inbox);
-        _lookups = new OffsetLookups(_cluster, options, _assignment, _inbox)
-        {
-            Starts = _group?.Commits.Starts,
-            Committed = _group is not { } group
-                ? null
-                : partitions => group.Commits.CommittedAsync(partitions, DeadlineMs(), CancellationToken.None),
-        };
+        _lookups = new OffsetLookups(_cluster, options, _assignment, _inbox) { Commits = _group?.Commits };
         if (options is { ExpectsOffsetStore: true, CommitsAutomatically: true })
         {
             _cluster.Waits.Warn(
@@ -85,7 +79,8 @@ public sealed class KafkaConsumer : IAsyncDisposable, IDisposable
 
     /// <summary>The member's identity, for committing offsets in a transaction (KIP-447).</summary>
     /// <exception cref="InvalidOperationException">The consumer has no group id.</exception>
-    public ConsumerGroupMetadata GroupMetadata => Group.Identity;
+    public ConsumerGroupMetadata GroupMetadata =>
+        Group.Identity with { BeforeCommit = Group.Commits.StoreStartsAsync };
 
     /// <summary>A partition, topic or coordinator that the consumer keeps trying, with its error, or a rebalance that
     /// takes unusually long; null if there is none. Any thread can read it.</summary>

@@ -12,13 +12,8 @@ internal sealed class OffsetLookups(
     public const long LatestTimestamp = -1;
     public const long EarliestTimestamp = -2;
 
-    /// <summary>Fetches the committed offsets; null without a group.</summary>
-    public Func<IReadOnlyCollection<TopicPartition>, Task<IReadOnlyDictionary<TopicPartition, OffsetAndMetadata>>>?
-        Committed
-    { get; init; }
-
     /// <summary>Null without a group.</summary>
-    public FirstStarts? Starts { get; init; }
+    public GroupCommits? Commits { get; init; }
 
     /// <summary>True when the leader has changed since the position was validated.</summary>
     public static bool NeedsValidation(AssignedPartitionState state, PartitionView view) =>
@@ -73,11 +68,13 @@ internal sealed class OffsetLookups(
             Send(nodeId, states, EpochRequest(states), HandleEpochs);
         }
 
-        if (uncommitted.Count > 0 && Committed is { } committed)
+        if (uncommitted.Count > 0 && Commits is { } commits)
         {
             uncommitted.ForEach(state => state.IsLookupInFlight = true);
+            long deadlineMs = nowMs + (long)options.ApiTimeout.TotalMilliseconds;
             inbox.Expect(
-                committed(PartitionsToLookUp(uncommitted)),
+                commits.CommittedWithOthersAsync(
+                    [.. uncommitted.Select(state => state.Partition)], OtherPartitions(uncommitted), deadlineMs),
                 (found, failure) => HandleCommitted(uncommitted, found, failure));
         }
     }
@@ -98,13 +95,13 @@ internal sealed class OffsetLookups(
     private bool CanLookUpCommits(AssignedPartitionState state) =>
         !assignment.IsResetOnlyForNewGroup(state) || assignment.LeaderOf(state) is not null;
 
-    private TopicPartition[] PartitionsToLookUp(List<AssignedPartitionState> states)
+    private TopicPartition[] OtherPartitions(List<AssignedPartitionState> states)
     {
         IEnumerable<TopicPartition> wholeTopics =
             from topic in states.Where(assignment.IsResetOnlyForNewGroup).Select(it => it.Partition.Topic).Distinct()
             from partition in cluster.View.Topics.GetValueOrDefault(topic)?.Partitions ?? []
             select new TopicPartition(topic, partition.Index);
-        return [.. states.Select(state => state.Partition).Union(wholeTopics)];
+        return [.. wholeTopics.Except(states.Select(state => state.Partition))];
     }
 
     private long? TimestampFor(AssignedPartitionState state)
@@ -214,14 +211,14 @@ internal sealed class OffsetLookups(
             {
                 state.AwaitsCommitted = false; // no commit, so the reset policy applies
             }
-            else if (readBefore.Contains(state.Partition.Topic) || Starts!.IsAddedLater(state.Partition))
+            else if (readBefore.Contains(state.Partition.Topic) || Commits!.Starts.IsAddedLater(state.Partition))
             {
                 state.Reset(EarliestTimestamp);
             }
             else
             {
                 state.AwaitsCommitted = false;
-                Starts.Begin(state.Partition.Topic, TimestampFor(state)!.Value);
+                Commits.Starts.Begin(state.Partition.Topic, TimestampFor(state)!.Value);
             }
         }
     }

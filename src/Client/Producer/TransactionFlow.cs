@@ -80,6 +80,11 @@ internal sealed class TransactionFlow(
                     new VersionRange(0, 3), response => response.ErrorCode, deadlineMs, cancellation).NoContext();
             }
 
+            if (group.BeforeCommit is { } prepare)
+            {
+                await prepare(offsets.Keys, cancellation).NoContext();
+            }
+
             await new CoordinatorLink(cluster, CoordinatorKind.Group, group.GroupId)
                 .CallAsync<TxnOffsetCommitResponse>(
                     OffsetCommit(offsets, group), state.IsImplicit ? ImplicitOffsets : ExplicitOffsets, FirstError,

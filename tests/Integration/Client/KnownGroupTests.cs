@@ -6,14 +6,15 @@ using KRaftSharp.Testing;
 
 namespace KRaftSharp.Tests.Integration.Client;
 
-/// <summary>A consumer starts at the end of a topic only while its group has no offset there. Each of the two
-/// partitions begins with two records.</summary>
+/// <summary>A consumer starts at the end of a topic only if it asks for that, and only while its group has no offset
+/// there. Each of the two partitions begins with two records.</summary>
 [Trait("Category", "Slow")]
 public sealed class KnownGroupTests : IAsyncLifetime
 {
     private static readonly TopicPartition First = new("t", 0);
     private static readonly TopicPartition Second = new("t", 1);
     private static readonly TopicPartition Added = new("t", 2);
+    private static readonly ConsumerOptions AtEnd = new() { OffsetReset = OffsetReset.Latest };
 
     private KafkaTestCluster _cluster = null!;
     private KafkaAdmin _admin = null!;
@@ -39,7 +40,7 @@ public sealed class KnownGroupTests : IAsyncLifetime
     {
         await CommitAsync(First, 0);
         await _admin.Logs.DeleteRecordsAsync(new Dictionary<TopicPartition, long> { [First] = 1 });
-        await using KafkaConsumer consumer = Open(new() { ResetsKnownGroups = likeKafka }, First, Second);
+        await using KafkaConsumer consumer = Open(AtEnd with { ResetsKnownGroups = likeKafka }, First, Second);
         Dictionary<TopicPartition, long> starts = [];
 
         await Wait.UntilAsync(async () =>
@@ -73,7 +74,7 @@ public sealed class KnownGroupTests : IAsyncLifetime
     [Fact]
     public async Task NewGroup_PartitionIsAddedBeforeItsFirstCommit_ReadsItFromTheBeginning()
     {
-        await using KafkaConsumer consumer = Open(new(), First);
+        await using KafkaConsumer consumer = Open(AtEnd, First);
         await UntilPositionAsync(consumer, First);
         await _admin.Topics.CreatePartitionsAsync("t", 3);
         await ProduceAsync(Added);
@@ -82,6 +83,71 @@ public sealed class KnownGroupTests : IAsyncLifetime
 
         using FetchedRecords fetched = await consumer.PollAsync(Wait.Timeout);
         Assert.Single(fetched.ToRecords());
+    }
+
+    [Theory]
+    [InlineData(null)]
+    [InlineData("g")]
+    public async Task Consumer_SetsNoOption_GetsTheRecordsThatWait(string? group)
+    {
+        await using KafkaConsumer consumer = _cluster.CreateConsumer(new() { GroupId = group });
+        consumer.Assign([First]);
+
+        using FetchedRecords fetched = await consumer.PollAsync(Wait.Timeout);
+
+        Assert.Equal(0, Assert.Single(fetched.Partitions).FirstOffset);
+    }
+
+    [Theory]
+    [InlineData(true, 3)]
+    [InlineData(false, 2)]
+    public async Task NewGroup_CommitsOnlyInATransaction_NextOwnerBeginsAtTheStartOfTheGroup(bool commits, long first)
+    {
+        await using KafkaConsumer consumer = Open(AtEnd, First);
+        await UntilPositionAsync(consumer, First);
+        await using KafkaProducer producer = await SendOffsetAsync(consumer, First, 3);
+        await ProduceAsync(First, First, Second);
+
+        Task ending = commits ? producer.CommitTransactionAsync() : producer.AbortTransactionAsync();
+        await ending;
+
+        Assert.Equal((first, 2), (await FirstOffsetOfNextOwnerAsync(First), await FirstOffsetOfNextOwnerAsync(Second)));
+        Assert.Equal(new ConsumerGroupMetadata("g"), consumer.GroupMetadata);
+    }
+
+    [Fact]
+    public async Task NewGroup_AnotherMemberHasAnOpenTransaction_NeitherStartNorFirstCommitWaitsForIt()
+    {
+        await using KafkaConsumer one = Open(AtEnd, First);
+        await using KafkaConsumer other = Open(AtEnd, Second);
+        await UntilPositionAsync(one, First);
+        await UntilPositionAsync(other, Second);
+        await using KafkaProducer open = await SendOffsetAsync(one, First, 3);
+        await ProduceAsync(Second, Second);
+
+        await using KafkaProducer second = await SendOffsetAsync(other, Second, 3);
+        await second.CommitTransactionAsync();
+
+        Assert.Equal(3, await FirstOffsetOfNextOwnerAsync(Second));
+        await open.CommitTransactionAsync();
+        Assert.Equal(3, (await _admin.Groups.ListOffsetsAsync("g", [First], requireStable: true))[First].Offset);
+    }
+
+    private async Task<KafkaProducer> SendOffsetAsync(KafkaConsumer consumer, TopicPartition partition, long offset)
+    {
+        KafkaProducer producer = _cluster.CreateProducer(new() { TransactionalId = $"{partition}" });
+        await producer.InitTransactionsAsync();
+        producer.BeginTransaction();
+        await producer.SendOffsetsToTransactionAsync(
+            new Dictionary<TopicPartition, OffsetAndMetadata> { [partition] = new(offset) }, consumer.GroupMetadata);
+        return producer;
+    }
+
+    private async Task<long> FirstOffsetOfNextOwnerAsync(TopicPartition partition)
+    {
+        await using KafkaConsumer next = Open(AtEnd, partition);
+        using FetchedRecords fetched = await next.PollAsync(Wait.Timeout);
+        return Assert.Single(fetched.Partitions).FirstOffset;
     }
 
     private static Task UntilPositionAsync(KafkaConsumer consumer, TopicPartition partition) => Wait.UntilAsync(

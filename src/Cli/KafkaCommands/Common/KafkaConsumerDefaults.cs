@@ -9,6 +9,7 @@ internal static class KafkaConsumerDefaults
     public static ConsumerOptions Read(Dictionary<string, string> properties)
     {
         properties.TryAdd("isolation.level", "read_uncommitted");
+        properties.TryAdd("auto.offset.reset", "latest");
         return ConsumerOptions.FromProperties(properties) with { ResetsKnownGroups = true };
     }
 }

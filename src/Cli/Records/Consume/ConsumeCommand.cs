@@ -165,6 +165,7 @@ internal sealed class ConsumeCommand
             config["auto.offset.reset"] = "earliest";
         }
 
+        config["auto.offset.reset"] ??= "latest";
         if (config["group.id"] is null)
         {
             config.Ignore("without a group", "enable.auto.commit");

@@ -1,3 +1,4 @@
+using System.Collections.ObjectModel;
 using KRaftSharp.Client.Coordination;
 using KRaftSharp.Client.Metadata;
 using KRaftSharp.Client.Network;
@@ -51,21 +52,21 @@ internal sealed class GroupOffsetClient(ClusterClient cluster, string groupId)
         }
     }
 
-    /// <summary>Returns the committed offsets. Partitions without one are omitted.</summary>
+    /// <summary>Returns the committed offsets, once no open transaction has any of them. Partitions without one are
+    /// omitted.</summary>
     /// <exception cref="KafkaException">The request was rejected or timed out.</exception>
-    public async Task<IReadOnlyDictionary<TopicPartition, OffsetAndMetadata>> FetchAsync(
+    public Task<IReadOnlyDictionary<TopicPartition, OffsetAndMetadata>> FetchAsync(
         IReadOnlyCollection<TopicPartition> partitions, ConsumerGroupMetadata by, long deadlineMs,
-        CancellationToken cancellation)
-    {
-        try
-        {
-            return await FetchBatchedAsync(partitions, by, deadlineMs, cancellation).NoContext();
-        }
-        catch (KafkaException error) when (error.Code == ErrorCode.UnsupportedVersion)
-        {
-            return await FetchSingleGroupAsync(partitions, deadlineMs, cancellation).NoContext();
-        }
-    }
+        CancellationToken cancellation) => FetchAsync(partitions, by, requireStable: true, deadlineMs, cancellation);
+
+    /// <summary>Returns the committed offsets without waiting for transactions. In a busy group, some member has an
+    /// open transaction at any time.</summary>
+    /// <exception cref="KafkaException">The request was rejected or timed out.</exception>
+    public async Task<IReadOnlyDictionary<TopicPartition, OffsetAndMetadata>> FetchStoredAsync(
+        IReadOnlyCollection<TopicPartition> partitions, long deadlineMs, CancellationToken cancellation) =>
+        partitions.Count == 0
+            ? ReadOnlyDictionary<TopicPartition, OffsetAndMetadata>.Empty
+            : await FetchAsync(partitions, new(groupId), requireStable: false, deadlineMs, cancellation).NoContext();
 
     private static ErrorCode SelectError(IEnumerable<ErrorCode> errors)
     {
@@ -85,11 +86,25 @@ internal sealed class GroupOffsetClient(ClusterClient cluster, string groupId)
         _ => found.GroupError,
     };
 
-    private async Task<IReadOnlyDictionary<TopicPartition, OffsetAndMetadata>> FetchBatchedAsync(
-        IReadOnlyCollection<TopicPartition> partitions, ConsumerGroupMetadata by, long deadlineMs,
+    private async Task<IReadOnlyDictionary<TopicPartition, OffsetAndMetadata>> FetchAsync(
+        IReadOnlyCollection<TopicPartition> partitions, ConsumerGroupMetadata by, bool requireStable, long deadlineMs,
         CancellationToken cancellation)
     {
-        OffsetFetchRequest request = OffsetRequests.Fetch(groupId, partitions, requireStable: true);
+        try
+        {
+            return await FetchBatchedAsync(partitions, by, requireStable, deadlineMs, cancellation).NoContext();
+        }
+        catch (KafkaException error) when (error.Code == ErrorCode.UnsupportedVersion)
+        {
+            return await FetchSingleGroupAsync(partitions, requireStable, deadlineMs, cancellation).NoContext();
+        }
+    }
+
+    private async Task<IReadOnlyDictionary<TopicPartition, OffsetAndMetadata>> FetchBatchedAsync(
+        IReadOnlyCollection<TopicPartition> partitions, ConsumerGroupMetadata by, bool requireStable, long deadlineMs,
+        CancellationToken cancellation)
+    {
+        OffsetFetchRequest request = OffsetRequests.Fetch(groupId, partitions, requireStable);
         request.Groups[0].MemberId = by.MemberId.Length == 0 ? null : by.MemberId;
         request.Groups[0].MemberEpoch = by.GenerationId;
         OffsetFetchResponse response = await _link.CallAsync<OffsetFetchResponse>(
@@ -99,10 +114,11 @@ internal sealed class GroupOffsetClient(ClusterClient cluster, string groupId)
     }
 
     private async Task<IReadOnlyDictionary<TopicPartition, OffsetAndMetadata>> FetchSingleGroupAsync(
-        IReadOnlyCollection<TopicPartition> partitions, long deadlineMs, CancellationToken cancellation)
+        IReadOnlyCollection<TopicPartition> partitions, bool requireStable, long deadlineMs,
+        CancellationToken cancellation)
     {
         OffsetFetchResponse response = await _link.CallAsync<OffsetFetchResponse>(
-            OffsetRequests.FetchOne(groupId, partitions, requireStable: true), OneGroup,
+            OffsetRequests.FetchOne(groupId, partitions, requireStable), OneGroup,
             response => ErrorOf(FetchedOffsets.Of(response)), deadlineMs, cancellation).NoContext();
         return FetchedOffsets.Of(response).Committed();
     }

@@ -104,7 +104,7 @@ internal sealed class SteadyClients : ClusterWorkload
     private async Task ReadAsync(SimConnector connector)
     {
         await using KafkaConsumer consumer = KafkaConsumer.Create(
-            new ConsumerOptions { BootstrapServers = Bootstrap }, connector.Runtime);
+            new() { BootstrapServers = Bootstrap, OffsetReset = OffsetReset.Latest }, connector.Runtime);
         consumer.Assign([new TopicPartition(Topic, 0)]);
         for (long lastMs = World.Scheduler.NowMs; !IsDraining;)
         {

@@ -14,6 +14,18 @@ namespace KRaftSharp.Client.EntityFrameworkCore;
 /// its rows, by topic and then into halves, until that row fails alone.
 /// <para>In a backlog, the database deletes the previous round and reads the next one while Kafka takes the current
 /// one. The deletes keep their order, so a successor never repeats an event without the later ones of its key.</para>
+/// <para>One caller runs the rounds, one after the other, and only a round writes the fields. The exceptions are
+/// <c>_pausedTopics</c>, which the lookups of a round fill at the same time, and <see cref="WaitReason"/>, which any
+/// thread may read. Four tasks run beside a round. None touches a field of this class, and each has at most one run:
+/// </para>
+/// <list type="bullet">
+/// <item><c>_deleting</c> deletes the rows of the last commit. The next delete waits for it, and so does any read that
+/// could see those rows again.</item>
+/// <item><c>_readingAhead</c> reads the next round. It checks that the rows of this round are still the lowest, so
+/// their delete waits for it.</item>
+/// <item><c>_retryPause</c> and <c>_refresh</c> only limit a rate: while they run, a round reads no refused rows, and
+/// asks for no new metadata.</item>
+/// </list>
 /// </remarks>
 /// <param name="tenant">Returns the tenant of the rows that name none, or null.</param>
 internal sealed class RelaySession(
@@ -67,7 +79,11 @@ internal sealed class RelaySession(
         // The rows that were read ahead are dropped if this round has left a row unsent, which they must not overtake,
         // or if the size of a round has shrunk because the cluster is slow.
         _nextRound = _sentInRound == count && table.Size.Bytes >= size ? _nextRound : null;
-        await (_nextRound is null ? _deleting : Task.CompletedTask);
+        if (_nextRound is null)
+        {
+            await _deleting;
+        }
+
         return (count > 0, hasMore);
     }
 
@@ -204,7 +220,8 @@ internal sealed class RelaySession(
             rows.FindAll(IsOnTrial).ForEach(row => partitions.Resume(new(row.Topic, _partitionsInRound[row])));
             await ((Task)_readingAhead).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             await _deleting;
-            (_deleting, _sentInRound) = (table.DeleteAsync(rows, cancellation), _sentInRound + rows.Count);
+            _deleting = table.DeleteAsync(rows, cancellation);
+            _sentInRound += rows.Count;
         }
         else if (rows is [var refused])
         {

@@ -318,6 +318,7 @@ internal sealed class LogAppender(LogState log, LogFlusher flusher, LogTruncator
             return;
         }
 
+        Invariant.Require(nextOffset > log.EndOffset, "an append raises the log's end", nextOffset, log.EndOffset);
         LogSegment active = log.Segments.Active;
         try
         {

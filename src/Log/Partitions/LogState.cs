@@ -4,12 +4,19 @@ using KRaftSharp.Log.Producers;
 using KRaftSharp.Log.Segments;
 using KRaftSharp.Log.Storage;
 using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Primitives;
 using KRaftSharp.Protocol.Scheduling;
 
 namespace KRaftSharp.Log;
 
 /// <summary>The offsets, tables and failure state that the parts of a <see cref="PartitionLog"/> share.</summary>
-/// <remarks>Written on the owner's strand. Any thread reads the offsets and reports a failure.</remarks>
+/// <remarks>
+/// <para>Written on the owner's strand. Any thread reads the offsets and reports a failure.</para>
+/// <para>Between two operations, StartOffset &lt;= LocalStartOffset &lt;= HighWatermark &lt;= EndOffset, and the last
+/// stable offset is at most the high watermark. The recovery point is at most the end, but has no order with the high
+/// watermark: a record can be flushed before it is replicated, and with the flush turned off also the other way round.
+/// Only a truncation lowers the end. A reader on another thread can see a mix of old and new values.</para>
+/// </remarks>
 internal sealed class LogState
 {
     private readonly PartitionLog _owner;
@@ -189,6 +196,7 @@ internal sealed class LogState
     /// <summary>Sets the high watermark, clamped to the local log, and returns it.</summary>
     public long SetHighWatermark(long offset)
     {
+        Invariant.Require(LocalStartOffset <= EndOffset, "a log starts at or before its end", StartOffset, EndOffset);
         long clamped = Math.Clamp(offset, LocalStartOffset, EndOffset);
         // The high watermark comes last: it tells other threads that a new leader's stable offset is current (KIP-207).
         Producers.Unstable.OnHighWatermark(clamped);

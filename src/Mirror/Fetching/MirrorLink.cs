@@ -11,6 +11,18 @@ namespace KRaftSharp.Mirror.Fetching;
 
 /// <summary>The work of one mirror on this node: finds the source's leader of each partition that this node leads, and
 /// gives it to the fetcher for that broker. It ends with its last partition. Thread-safe.</summary>
+/// <remarks>
+/// <para>A partition has one owner at a time, and only the owner touches its state, except for the flags that end or
+/// outdate it. It goes round in this order:</para>
+/// <list type="number">
+/// <item>It waits in <c>_waiting</c> until its retry is due.</item>
+/// <item>The loop of <see cref="RunAsync()"/> holds it, in no collection, and looks up its leader.</item>
+/// <item>It is in <c>_given</c>, first in its fetcher's inbox and then with that fetcher, which returns it to the first
+/// step with <see cref="TakeBack"/>.</item>
+/// </list>
+/// <para>So no partition is in both <c>_waiting</c> and <c>_given</c>, each partition in an inbox is in <c>_given</c>,
+/// and a fetcher has an inbox for exactly as long as it runs. The lock guards all three collections.</para>
+/// </remarks>
 internal sealed class MirrorLink(
     MirrorDefinition mirror, CopyWriter writer, FetchBudget budget, MirrorServices services) : IFetcherOwner
 {
@@ -146,7 +158,8 @@ internal sealed class MirrorLink(
     private static SourceError Failure(Exception error) =>
         new(error.Message) { Bug = error is MirrorException ? null : error };
 
-    /// <summary>The condition ends with the next success, because a later failure starts a new series.</summary>
+    /// <summary>Reports a partition's error. A series is the failures between two successes, and the condition ends
+    /// with its series, even if the partition has failed again since.</summary>
     private void Report(MirroredPartition partition)
     {
         if (partition is { Error: { } error, Series: var series })
@@ -307,10 +320,14 @@ internal sealed class MirrorLink(
             }
 
             _inboxes[fetcher].Add(partition);
-            _given[partition] = fetcher;
+            _given.Add(partition, fetcher);
         }
 
-        _ = created is null ? null : RunAsync(created);
+        if (created is not null)
+        {
+            _ = RunAsync(created);
+        }
+
         return true;
     }
 

@@ -4,6 +4,9 @@ namespace KRaftSharp.Quorum.Placement;
 /// <remarks>A plan for 100,000 partitions makes about as many moves, and a broker's list then has up to 20,000 entries.
 /// If each move shifted half of them, the time of a plan would grow with the square of the partitions. So this is a
 /// tiered vector of the partitions' ranks: each block is a ring, which shifts all its entries by turning one place.
+/// <para>The ranks at the places 0 to Count - 1 are ascending, so all blocks but the last one in use are full. Place p
+/// is in block b = p / 128, at the slot (p + _turns[b]) mod 128 of that block. Lowering _turns[b] by one therefore
+/// moves each entry of the block up one place, and brings its last slot to its first place.</para>
 /// </remarks>
 internal sealed class PartitionList(DraftPartition[] all)
 {
@@ -27,11 +30,17 @@ internal sealed class PartitionList(DraftPartition[] all)
             Array.Resize(ref _turns, (_ranks.Length >> BlockBits) + 1);
         }
 
-        int at = Count == 0 || RankAt(Count - 1) < partition.Rank ? Count : PlaceOf(partition), free = Count++;
+        int at = Count == 0 || RankAt(Count - 1) < partition.Rank ? Count : PlaceOf(partition);
+        int free = Count;
+        Count++;
+
+        // The free place moves down to the new entry's block. Each later block turns, and takes the last entry of the
+        // block before it.
         for (int first = free & ~LastInBlock; first > at; first -= BlockSize)
         {
             _turns[first >> BlockBits]--;
-            RankAt(first) = RankAt(free = first - 1);
+            free = first - 1;
+            RankAt(first) = RankAt(free);
         }
 
         for (; free > at; free--)
@@ -45,11 +54,13 @@ internal sealed class PartitionList(DraftPartition[] all)
     public void Remove(DraftPartition partition)
     {
         int free = PlaceOf(partition);
-        for (Count--; free < Count && (free & LastInBlock) != LastInBlock; free++)
+        Count--;
+        for (; free < Count && (free & LastInBlock) != LastInBlock; free++)
         {
             RankAt(free) = RankAt(free + 1);
         }
 
+        // The free place is now the last of its block. It takes the first entry of the next block, which turns back.
         for (; free < Count; free += BlockSize)
         {
             RankAt(free) = RankAt(free + 1);

@@ -16,6 +16,8 @@ internal sealed class FlushWait(
     private const int LeastPatienceMs = 20;
 
     private Round? _round;
+
+    // The flushes of all rounds that have ended without them.
     private int _lateCount;
 
     /// <summary>The longest time for which the leader may hold the next fetch. A late partition cannot acknowledge its
@@ -25,6 +27,7 @@ internal sealed class FlushWait(
     public void Begin(List<FetchedPartition> due)
     {
         Invariant.Require(due.Count > 0, "only the end of a flush ends the wait");
+        Invariant.Require(_round is null, "a fetcher waits for the flushes of one response at a time");
         Round round = _round = new Round(due.Count, time.MonotonicMs());
         foreach (FetchedPartition fetched in due)
         {

@@ -10,6 +10,8 @@ namespace KRaftSharp.Broker.Replication.Partitions;
 internal sealed class AckQueue
 {
     private readonly List<PartitionAppend> _waiting = [];
+
+    // The entries before this index are released and null. The others are ascending by their required offset.
     private int _head;
 
     public bool IsEmpty => _head == _waiting.Count;

@@ -13,6 +13,16 @@ namespace KRaftSharp.Log.Integrity.Comparing;
 /// <para>A review reads the copy alone, and closes further keys, such as those that both sides have deleted. A key that
 /// is written again after the range does not count, because a cleaner may have removed its record on one side. The keys
 /// that stay open are the differences. See docs/internals/mirror.md.</para>
+/// <para>The keys may not fit into memory, so the caller makes passes, each for a part of the hashes. A pass has these
+/// steps:</para>
+/// <list type="number">
+/// <item>Run an <see cref="OffsetComparison"/> over the range. Whenever <see cref="IsFull"/> stops it, make a review.
+/// </item>
+/// <item>Make a last review. A review is <see cref="Review"/> for each batch of the copy in order, and then
+/// <see cref="EndReview"/>.</item>
+/// <item>Call <see cref="Close"/> for each batch of the source after the range.</item>
+/// <item>Call <see cref="EndPass"/>, and begin again if it returns true.</item>
+/// </list>
 /// </remarks>
 /// <param name="salt">Is new for each comparison, so that two keys with one hash do not mislead the next one.</param>
 /// <param name="maxKeys">The number of open keys at which a review is due, at least 4. Each takes 44 bytes.</param>

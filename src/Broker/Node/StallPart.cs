@@ -36,6 +36,7 @@ internal sealed class StallPart : IBrokerPart
             Conditions = core.Conditions,
             BrokerEpoch = () => replicas.BrokerEpoch,
             Partitions = () => replicas.Partitions,
+            TakeSlowDirectories = replicas.Flushes.TakeSlowDirectories,
             Find = replicas.Get,
             Offline = () => replicas.Offline,
             MetadataOf = (topicId, index) => replicas.Image.Topics.Partition(topicId, index),

@@ -126,6 +126,8 @@ public sealed partial class ReplicaManager : IMetadataSubscriber
 
     internal KeptSessions KeptSessions { get; }
 
+    internal FlushSlots Flushes => _services.Flushes;
+
     internal TimeProvider Time => _managerServices.Time;
 
     internal ControllerSend Controller => _managerServices.Controller;

@@ -60,7 +60,7 @@ internal static class OwnConfigTable
             + "5 % of the disk, but at most 1 GiB. Disabled by 0."),
         new(OwnConfigs.DiskStallTimeout, ConfigType.Int, "5000", new ConfigValidator.Range(0, null),
             "The time after which a replica whose write hangs leaves its partition to replicas that can write. "
-            + "Disabled by 0. The minimum is 1000."),
+            + "The minimum is 1000. With 0, neither such a replica nor one on a slow disk leaves."),
         new(OwnConfigs.RemoteStorageUrl, ConfigType.String, null, null,
             "The object store of tiered topics: file:///DIRECTORY, s3://BUCKET/PREFIX or an "
             + "Azure Blob Storage container."),

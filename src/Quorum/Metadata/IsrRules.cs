@@ -18,6 +18,10 @@ public static class IsrRules
     public static bool CanSpare(IEnumerable<int> members, int replica, int minIsr) =>
         members.Count(member => member != replica) >= minIsr;
 
+    /// <summary>Returns the number of ISR members that must stay when a replica leaves only because its disk is slow.
+    /// Speed is no reason to acknowledge a record that is on one disk, whatever min.insync.replicas allows.</summary>
+    public static int NeededWithoutSlow(int minIsr) => Math.Max(2, minIsr);
+
     /// <summary>Returns the number of ISR members that must stay when a replica gives up its damaged log to copy it
     /// again. That is normally min.insync.replicas. If that setting asks for all replicas, no waiting would help, so
     /// one fewer is enough, and acks=all pauses as it does for a new disk.</summary>

@@ -30,6 +30,7 @@ internal static class HealthCodesPage
             "[A disk that fails](disks.md#a-disk-that-fails) and [A disk is full](symptoms.md#a-disk-is-full)"),
         ("quorum-lag", "[Replace a disk or a machine](../operate/scale.md#replace-a-disk-or-a-machine)"),
         ("disk-hanging", "[A disk that hangs](disks.md#a-disk-that-hangs)"),
+        ("disk-slow", "[A slow disk](disks.md#a-slow-disk)"),
         ("replica-refused", "[A replica without a folder](disks.md#a-replica-without-a-folder)"),
         ("damaged-logs", "[Corrupt segments](disks.md#corrupt-segments)"),
         ("scan-incomplete", "[Scrubbing](disks.md#scrubbing)"),

@@ -9,13 +9,19 @@ internal sealed class ReplicaProgress(int id)
     private const long Unknown = -1;
     private const int StuckMs = 2000;
 
+    // The leader's log end at the time _lastFetchMs. A later fetch that reaches this offset proves that the follower
+    // had everything as of that time, and so moves _lastCaughtUpMs there. Without a time, the offset proves nothing.
     private long _leaderEndAtLastFetch = Unknown;
     private long? _lastFetchMs;
+
+    // Only rises, until a new epoch or a restart of the follower resets it.
     private long? _lastCaughtUpMs;
 
     public int Id => id;
 
     /// <summary>The offset after the last record that the replica is known to hold; -1 when not known.</summary>
+    /// <remarks>It can fall, because a delayed fetch can arrive after a newer one. That is safe, since the high
+    /// watermark never follows it down.</remarks>
     public long LogEndOffset { get; private set; } = Unknown;
 
     public long LogStartOffset { get; private set; } = Unknown;
@@ -37,6 +43,13 @@ internal sealed class ReplicaProgress(int id)
     /// <summary>The last leader epoch that this follower has named in a fetch, if it was newer than this node's own. It
     /// shows <c>LeaderLease</c> that there is a newer leader. Written by any thread.</summary>
     public int NamedEpoch { get; set; } = -1;
+
+    /// <summary>The time until which the follower counts as slow, because its broker has reported that its disk flushes
+    /// far more slowly than this one. Written by any thread.</summary>
+    public long SlowUntilMs { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); } =
+        long.MinValue;
+
+    public bool IsSlow => _lastFetchMs < SlowUntilMs;
 
     /// <summary>Starts a new leader epoch. An ISR member counts as caught up until the lag time has passed.</summary>
     /// <param name="isNewLeader">False if this node was already the leader. The known offsets then stay valid.</param>

@@ -18,6 +18,8 @@ namespace KRaftSharp.Broker.Replication.Core;
 /// <para>A write with acks=1 waits for the same replicas, but not for the minimum (<see cref="ReplicatedEnd"/>). Below
 /// the minimum, a replica that has left the ISR can still be elected (KIP-966), and would lack that write. So the
 /// leader first has the controller end that eligibility.</para>
+/// <para>On the leader, HighWatermark &lt;= ReplicatedEnd &lt;= LogEndOffset, and none of the three falls within an
+/// epoch. The maximal ISR contains the ISR, and equals it unless an expansion is pending.</para>
 /// <para>The class uses no clock, file or lock, and follows KIP-392, 497, 841, 903 and 966. See
 /// src/Broker/Replication/README.md.</para>
 /// </remarks>
@@ -228,7 +230,7 @@ internal sealed class ReplicationState(int localId, long lagTimeMaxMs, IReplicaE
         if (Role != PartitionRole.Leader || Pending is not null || Array.IndexOf(_isr, replicaId) >= 0
             || Other(replicaId) is not { } replica
             || LacksCommitted(replica)
-            || !eligibility.MayJoinIsr(replicaId, replica.BrokerEpoch))
+            || !MayJoin(replica))
         {
             return null;
         }
@@ -344,6 +346,9 @@ internal sealed class ReplicationState(int localId, long lagTimeMaxMs, IReplicaE
         }
 
         ReplicatedEnd = Math.Max(ReplicatedEnd, candidate);
+        Invariant.Require(
+            HighWatermark <= ReplicatedEnd && ReplicatedEnd <= LogEndOffset,
+            "the replicated end is between the high watermark and the log's end", HighWatermark, ReplicatedEnd);
         if (candidate <= HighWatermark || IsUnderMinIsr)
         {
             return false;
@@ -378,7 +383,11 @@ internal sealed class ReplicationState(int localId, long lagTimeMaxMs, IReplicaE
     private bool LimitsHighWatermark(ReplicaProgress replica, long nowMs) =>
         Array.IndexOf(_maximalIsr, replica.Id) >= 0
         || (replica.IsCaughtUp(LogEndOffset, nowMs, lagTimeMaxMs) && !replica.IsStuck
-            && eligibility.MayJoinIsr(replica.Id, replica.BrokerEpoch));
+            && MayJoin(replica));
+
+    // A follower with a slow disk would delay each write, so it returns only if the ISR needs it.
+    private bool MayJoin(ReplicaProgress replica) => eligibility.MayJoinIsr(replica.Id, replica.BrokerEpoch)
+        && !(replica.IsSlow && _isr.Length >= IsrRules.NeededWithoutSlow(EffectiveMinIsr));
 
     private void Adopt(PartitionAssignment assignment, PartitionRole role)
     {
@@ -417,6 +426,7 @@ internal sealed class ReplicationState(int localId, long lagTimeMaxMs, IReplicaE
 
     private IsrProposal Propose(int[] isr, bool isExpansion)
     {
+        Invariant.Require(Pending is null, "a partition has one ISR proposal at a time", PartitionEpoch, Pending);
         (int, long)[] members = Array.ConvertAll(isr, id => (id, EpochOf(id)));
         Pending = new IsrProposal(LeaderEpoch, PartitionEpoch, members, isExpansion);
         _maximalIsr = isExpansion ? isr : _isr;

@@ -1,5 +1,7 @@
+using System.Collections.Immutable;
 using KRaftSharp.Broker.Replication.Waiting;
 using KRaftSharp.Log;
+using KRaftSharp.Protocol.Primitives;
 using KRaftSharp.Protocol.Scheduling;
 
 namespace KRaftSharp.Broker.Replication.Partitions;
@@ -17,6 +19,9 @@ internal sealed class FlushSlots
 {
     public const int Count = 64;
 
+    /// <summary>The time from which a flush is slow. A spinning disk needs about a tenth of it.</summary>
+    public const int SlowMs = 100;
+
     // A shared flush that was this slow may have waited for unrelated data on the same disk. Each log then flushes by
     // itself for a while.
     private const long SlowShareMs = 250;
@@ -27,6 +32,7 @@ internal sealed class FlushSlots
     private readonly Action<Exception> _onError;
     private readonly Strand _strand = new();
     private readonly Dictionary<string, Slots> _directories = new(StringComparer.Ordinal);
+    private ImmutableHashSet<string> _slowDirectories = [];
     private volatile bool _isClosed;
 
     /// <param name="offload">Runs work on another thread. Null in a single-threaded environment.</param>
@@ -51,7 +57,7 @@ internal sealed class FlushSlots
     {
         if (!_directories.TryGetValue(directory, out Slots? slots))
         {
-            _directories.Add(directory, slots = new Slots());
+            _directories.Add(directory, slots = new Slots(directory));
         }
 
         if (share is null)
@@ -64,14 +70,29 @@ internal sealed class FlushSlots
         }
     });
 
-    public void Release(string directory) => _strand.Post(() =>
+    /// <param name="startMs">The time at which the flush in this slot began.</param>
+    public void Release(string directory, long startMs) => _strand.Post(() =>
     {
         Slots slots = _directories[directory];
+        NoteTime(directory, startMs);
+        Invariant.Require(slots.Used > 0, "only the holder of a flush slot releases it");
         slots.Used--;
         Grant(slots);
     });
 
     public void Close() => _isClosed = true;
+
+    /// <summary>Returns the directories in which a flush has been slow since the last call.</summary>
+    public IReadOnlyList<string> TakeSlowDirectories() =>
+        Interlocked.Exchange(ref _slowDirectories, []) is { IsEmpty: false } slow ? [.. slow] : Array.Empty<string>();
+
+    private void NoteTime(string directory, long startMs)
+    {
+        if (_time.MonotonicMs() - startMs >= SlowMs)
+        {
+            ImmutableInterlocked.Update(ref _slowDirectories, static (slow, one) => slow.Add(one), directory);
+        }
+    }
 
     private void OnStart()
     {
@@ -136,6 +157,7 @@ internal sealed class FlushSlots
         _strand.Post(() =>
         {
             slots.IsSharing = false;
+            NoteTime(slots.Directory, startMs);
             if (_time.MonotonicMs() is var nowMs && nowMs - startMs >= SlowShareMs)
             {
                 slots.SharesFromMs = nowMs + SharePauseMs;
@@ -157,10 +179,13 @@ internal sealed class FlushSlots
 
     private readonly record struct Sharer(IFlushWaiter Waiter, FlushShare Share);
 
-    private sealed class Slots
+    private sealed class Slots(string directory)
     {
+        public string Directory => directory;
+
         public TopicTurns Waiting { get; } = new();
 
+        /// <summary>At most <see cref="Count"/>. After each callback, logs wait only if all slots are used.</summary>
         public int Used { get; set; }
 
         /// <summary>The logs that could share a flush, and were added since the last start.</summary>

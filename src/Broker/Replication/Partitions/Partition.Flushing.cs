@@ -12,9 +12,11 @@ namespace KRaftSharp.Broker.Replication.Partitions;
 // Kafka and earlier releases would not find its records after a power loss.
 public sealed partial class Partition : IFlushWaiter
 {
+    // True from the request of a flush until OnFlushed, so a log is in FlushSlots at most once. _afterFlush is null
+    // unless this is true.
+    private bool _isFlushing;
     private Action<bool>? _afterFlush;
     private FlushDeadline? _flushDeadline;
-    private bool _isFlushing;
 
     private bool CanFlush =>
         _state.Role != PartitionRole.None && !Log.IsOffline && !Log.IsClosed && !_services.Flushes.IsClosed;
@@ -57,7 +59,7 @@ public sealed partial class Partition : IFlushWaiter
 
     string IFlushWaiter.Topic => TopicPartition.Topic;
 
-    void IFlushWaiter.OnSlot() => _strand.Post(() => _ = FlushAsync());
+    void IFlushWaiter.OnSlot() => _strand.Post(() => _ = FlushAsync(_services.NowMs));
 
     void IFlushWaiter.OnDiskCall() => _flushSteps++;
 
@@ -83,7 +85,7 @@ public sealed partial class Partition : IFlushWaiter
     private bool IsFlushOverdue() => FlushDeadline.AppliesTo(Log)
         && (_flushDeadline ??= new FlushDeadline(Log, _services.Time, _strand, FlushIfDue)).Check();
 
-    private async Task FlushAsync()
+    private async Task FlushAsync(long startMs)
     {
         _flushSteps++;
         try
@@ -105,7 +107,7 @@ public sealed partial class Partition : IFlushWaiter
         finally
         {
             _flushSteps++;
-            _services.Flushes.Release(LogDirectory);
+            _services.Flushes.Release(LogDirectory, startMs);
         }
 
         _strand.Post(() =>

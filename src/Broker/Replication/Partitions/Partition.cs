@@ -85,9 +85,9 @@ public sealed partial class Partition
 
     internal void Configure(LogOptions options, AckRules rules)
     {
-        // If flush.messages was 1 until now, the new options may remove the log's FlushMarker file, which flushes its
+        // If flush.messages is no longer 1, the new options remove the log's FlushMarker file, which flushes its
         // directory.
-        Action<Action> post = Log.Options.FlushMessages == 1 ? PostFlushing : Inspect;
+        Action<Action> post = Log.Options.FlushMessages == 1 && options.FlushMessages != 1 ? PostFlushing : Inspect;
         post(() =>
         {
             Log.UpdateOptions(options);

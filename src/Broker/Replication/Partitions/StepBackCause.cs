@@ -33,6 +33,11 @@ internal sealed record StepBackCause(string Reason, FetchRule Fetches, MinIsrRul
     public static readonly StepBackCause Full =
         new("its disk is full", FetchRule.WithPauses, MinIsrRule.Always, BlocksWrites: true);
 
+    /// <summary>The disk flushes far more slowly than those of the other replicas. That is a state of the whole log
+    /// directory, which <c>SlowDisks</c> keeps. The replica continues to fetch, and its leader keeps it out.</summary>
+    public static readonly StepBackCause Slow =
+        new("its disk is slow", FetchRule.Always, MinIsrRule.Always, BlocksWrites: false);
+
     /// <summary>The replica has no log, because its folder cannot be created or its log directory has failed. So it has
     /// no <see cref="Partition"/> and no fitness either, and <c>ReplicaDirectories</c> lists it.</summary>
     public static readonly StepBackCause Offline =

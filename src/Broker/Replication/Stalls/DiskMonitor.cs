@@ -13,7 +13,7 @@ namespace KRaftSharp.Broker.Replication.Stalls;
 /// each tick, twice a second. A replica whose write or flush has not returned for a second (<see cref="StallTable"/>)
 /// stops fetching. After the stall timeout, 5 s by default, it hands its place over to replicas that can write
 /// (<see cref="Withdrawals"/>). When the disk works again, it takes its leaderships back
-/// (<see cref="Reclaims"/>).</para>
+/// (<see cref="Reclaims"/>). A disk that ends its flushes, but slowly, is left to <see cref="SlowDisks"/>.</para>
 /// <para>The monitor's strand must never block. A post to a partition or a fetcher may end up running the write that
 /// hangs, so all such calls are spawned on other threads. See "A disk that hangs" in docs/internals/threads.md.</para>
 /// </remarks>
@@ -37,6 +37,7 @@ internal sealed class DiskMonitor : IDisposable
     private readonly StallTable _table;
     private readonly Withdrawals _withdrawals;
     private readonly Reclaims _reclaims;
+    private readonly SlowDisks _slowDisks;
     private readonly ITimer _timer;
     private List<Partition> _stalled = [];
     private Action? _answers;
@@ -53,6 +54,7 @@ internal sealed class DiskMonitor : IDisposable
         HandoverSender sender = new(services, _strand);
         _reclaims = new Reclaims(services, sender);
         _withdrawals = new Withdrawals(services, _strand, _table, sender, OnWithdrawn);
+        _slowDisks = new SlowDisks(services, _strand, _withdrawals);
         _timer = services.Time.CreateTimer(
             _ => _strand.Post(OnTick), null, TimeSpan.FromMilliseconds(TickMs), Timeout.InfiniteTimeSpan);
     }
@@ -67,8 +69,7 @@ internal sealed class DiskMonitor : IDisposable
                 [.. question.Replicas.Select(one => _services.Find(one.TopicId, one.Index)).OfType<Partition>()];
             asked.RemoveAll(partition => _isDisposed || !partition.Space.HasRoom(SpaceUse.NewData)
                 || !_table.IsTrusted(partition));
-            asked.ForEach(partition => _probes.StartInDirectory(partition, _table.Tick));
-            asked.Take(MaxTestedFolders).ToList().ForEach(partition => _probes.StartInFolder(partition, _table.Tick));
+            asked = question.Slow is { } slow ? _slowDisks.Compare(slow, asked) : StartProbes(asked);
             _answers += () =>
             {
                 WriteCheck writable = new(
@@ -110,6 +111,13 @@ internal sealed class DiskMonitor : IDisposable
         Respond();
     });
 
+    private List<Partition> StartProbes(List<Partition> partitions)
+    {
+        partitions.ForEach(partition => _probes.StartInDirectory(partition, _table.Tick));
+        partitions.Take(MaxTestedFolders).ToList().ForEach(partition => _probes.StartInFolder(partition, _table.Tick));
+        return partitions;
+    }
+
     private void OnTick()
     {
         if (_isDisposed)
@@ -127,6 +135,7 @@ internal sealed class DiskMonitor : IDisposable
         }
 
         _withdrawals.OnTick();
+        _slowDisks.OnTick(_table.Tick);
         _reclaims.OnTick(isStalled: _stalled.Count > 0);
         if (_stalled.Count > 0 || _table.Tick < _closesUntil)
         {

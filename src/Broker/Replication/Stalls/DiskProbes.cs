@@ -45,7 +45,7 @@ internal sealed class DiskProbes(IStorage storage, Strand strand, Action<Action>
         return oldest == long.MaxValue ? null : oldest;
     }
 
-    private static bool NeedsFlushes(Partition partition) => partition.Log.Options.FlushMessages != long.MaxValue;
+    public static bool NeedsFlushes(Partition partition) => partition.Log.Options.FlushMessages != long.MaxValue;
 
     private void Start(string folder, bool flushes, long tick)
     {

@@ -14,7 +14,8 @@ internal sealed class StallServices
 {
     public required int BrokerId { get; init; }
 
-    /// <summary>The time after which a replica that hangs leaves the ISR; 0 for never.</summary>
+    /// <summary>The time after which a replica that hangs leaves the ISR. With 0, neither such a replica nor a slow
+    /// one leaves.</summary>
     public required int TimeoutMs { get; init; }
 
     public required IStorage Storage { get; init; }
@@ -28,6 +29,9 @@ internal sealed class StallServices
     public required Func<long> BrokerEpoch { get; init; }
 
     public required Func<IReadOnlyList<Partition>> Partitions { get; init; }
+
+    /// <inheritdoc cref="FlushSlots.TakeSlowDirectories"/>
+    public required Func<IReadOnlyList<string>> TakeSlowDirectories { get; init; }
 
     /// <summary>Returns a local replica by topic id and index, or null.</summary>
     public required Func<Uuid, int, Partition?> Find { get; init; }

@@ -73,6 +73,17 @@ internal sealed class Withdrawals(
         }
     }
 
+    /// <summary>Sends handovers whose successors the caller has chosen, unless a request is in flight.</summary>
+    /// <param name="left">Called for each replica that has left.</param>
+    public void Send(IEnumerable<Handover> due, Action<Handover> left) => TrySendAll(due, (handover, result) =>
+    {
+        OnDecided(handover, result);
+        if (result?.ErrorCode == ErrorCode.None)
+        {
+            left(handover);
+        }
+    });
+
     private IEnumerable<Unfit> FindUnfit()
     {
         foreach (Stall stall in table.Stalls)
@@ -110,13 +121,13 @@ internal sealed class Withdrawals(
     private bool BlocksWrites(Unfit unfit) => unfit is { Cause.BlocksWrites: true, TicksLeft: <= 0 } && !HasLeft(unfit)
         && IsAwaitedIn(services.MetadataOf(unfit.Replica.TopicId, unfit.Replica.Name.Partition));
 
-    private bool TrySend(IEnumerable<Unfit> due, Action<Handover, AlterPartitionResponse.PartitionData?> decided)
+    private bool TrySend(IEnumerable<Unfit> due, Action<Handover, AlterPartitionResponse.PartitionData?> decided) =>
+        TrySendAll(due.Select(HandoverOf).OfType<Handover>(), decided);
+
+    private bool TrySendAll(IEnumerable<Handover> due, Action<Handover, AlterPartitionResponse.PartitionData?> decided)
     {
         List<Handover> handovers =
-        [
-            .. due.Select(HandoverOf).OfType<Handover>()
-                .OrderByDescending(static handover => handover.Replica.View.IsLeader).Take(MaxPartitions),
-        ];
+            [.. due.OrderByDescending(static handover => handover.Replica.View.IsLeader).Take(MaxPartitions)];
         if (handovers.Count == 0 || !sender.IsReady)
         {
             return false;

@@ -5,6 +5,7 @@ using KRaftSharp.Log.Conditions;
 using KRaftSharp.Log.Directories;
 using KRaftSharp.Log.Storage;
 using KRaftSharp.Protocol;
+using KRaftSharp.Protocol.Scheduling;
 using KRaftSharp.Protocol.Topics;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Tests.Unit.Client;
@@ -211,6 +212,12 @@ public sealed class StepBackTests : IDisposable
                     : Task.CompletedTask;
                 _cluster.Connect().Produce();
                 return flush.SetResult;
+            case nameof(StepBackCause.Slow):
+                _cluster.WithOrders("flush.messages=1", replicas: replicas);
+                disk.OnFlush = _ => _cluster.Time.DelayAsync(200);
+                _cluster.Connect().Produce();
+                _cluster.Advance(SoonMs + 2000);
+                return () => disk.OnFlush = null;
             case nameof(StepBackCause.Full):
                 var roomy = disk.OnSpace;
                 disk.OnSpace = static (size, _) => (size, 100 << 20);

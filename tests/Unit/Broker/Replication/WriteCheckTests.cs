@@ -10,12 +10,16 @@ public sealed class WriteCheckTests
     [InlineData(0)]
     public void Read_OwnFields_GivesTheCheck(int? controller)
     {
-        WriteCheck sent = new(new(controller, 5), [(new Uuid(1, 2), 3), (new Uuid(4, 5), 0)]);
+        WriteCheck sent = new(new(controller, 5), [(new Uuid(1, 2), 3), (new Uuid(4, 5), 0)])
+        {
+            Slow = controller is null ? null : new SlowFlush(BrokerId: 0, Ms: 400),
+        };
 
         WriteCheck read = WriteCheck.Of(sent.ToData());
 
         Assert.Equal(sent.Controller, read.Controller);
         Assert.Equal(sent.Replicas, read.Replicas);
+        Assert.Equal(sent.Slow, read.Slow);
     }
 
     [Fact]

@@ -74,8 +74,8 @@ public sealed class FlushTests
 
         slots.Start();
         slots.Add("/a", new Waiter("quiet", started), share: null);
-        slots.Release("/a");
-        slots.Release("/a");
+        slots.Release("/a", _broker.Time.NowMs);
+        slots.Release("/a", _broker.Time.NowMs);
 
         Assert.Equal(["wide", "quiet"], started.Skip(FlushSlots.Count));
     }

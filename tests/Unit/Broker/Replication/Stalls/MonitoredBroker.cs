@@ -21,6 +21,7 @@ internal sealed class MonitoredBroker : IDisposable
         Conditions = Broker.Conditions,
         BrokerEpoch = () => Broker.Epoch,
         Partitions = () => Broker.Replicas.Partitions,
+        TakeSlowDirectories = Broker.Replicas.Flushes.TakeSlowDirectories,
         Find = Broker.Replicas.Get,
         Offline = () => Broker.Replicas.Offline,
         MetadataOf = (topicId, index) => Broker.Image.Topics.Partition(topicId, index),

@@ -6,7 +6,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace KRaftSharp.Broker.Events;
 
 /// <summary>The events of a node: who changed what, which requests were refused, and why groups rebalanced. Each event
-/// is one line of the server log, and stays in a bounded history in memory. Thread-safe.</summary>
+/// is one line of the server log, and stays in a bounded history that a server also stores. Thread-safe.</summary>
 /// <remarks>An event such as "topic orders: deleted" names the client and the user who caused it. Clients can cause
 /// refusals without limit, so those pass through <see cref="Repeats"/>. Each kind of event has a history of its own, so
 /// that a flood of refusals cannot push out a deletion. For the same reason, changes that applications make regularly,
@@ -24,10 +24,13 @@ internal sealed partial class EventLog(int nodeId, TimeProvider time, ILogger lo
     private const int IdsPerMs = 1000;
 
     private readonly Lock _lock = new();
-    private readonly Dictionary<(string Kind, bool IsApart), NewestItems<NodeEvent>> _histories = [];
+    private readonly Dictionary<(string Kind, bool IsApart), History> _histories = [];
     private readonly Repeats _repeats = new();
-    private readonly long _startMs = time.WallClockMs();
+    private long _startMs = time.WallClockMs();
     private long _lastId;
+
+    /// <summary>Called on any thread after an event was added. It must not block.</summary>
+    public Action? Added { get; set; }
 
     /// <summary>Returns an event log that belongs to no node and writes nothing to the server log, for a component that
     /// runs without a node.</summary>
@@ -95,34 +98,75 @@ internal sealed partial class EventLog(int nodeId, TimeProvider time, ILogger lo
     {
         lock (_lock)
         {
-            NewestItems<NodeEvent>[] read =
+            History[] read =
                 [.. from one in _histories where kinds.Count == 0 || kinds.Contains(one.Key.Kind) select one.Value];
             return (
-                [.. read.SelectMany(static history => history.Items).OrderBy(static one => one.Id)],
-                read.Where(static history => history.HasDropped)
-                    .Select(static history => history.Items.First().TimeMs).Append(_startMs).Max());
+                [.. read.SelectMany(static history => history.Events.Items).OrderBy(static one => one.Id)],
+                read.Select(static history => history.SinceMs).Append(_startMs).Max());
         }
+    }
+
+    /// <summary>Returns the entries for <see cref="Restore"/> in the order of their ids.</summary>
+    /// <param name="afterId">The last event that the caller has stored, or null to get the whole state.</param>
+    public List<KeptEvent> Export(long? afterId)
+    {
+        lock (_lock)
+        {
+            IEnumerable<KeptEvent> events =
+                from history in _histories
+                from one in history.Value.Events.Items
+                where one.Id > (afterId ?? 0)
+                orderby one.Id
+                select new KeptEvent(history.Value.SinceMs, one, history.Key.IsApart);
+            return afterId is null ? [new KeptEvent(_startMs), .. events] : [.. events];
+        }
+    }
+
+    /// <summary>Continues the history of an earlier run. Call it before the first event is added.</summary>
+    public void Restore(IEnumerable<KeptEvent> entries)
+    {
+        lock (_lock)
+        {
+            foreach (KeptEvent entry in entries)
+            {
+                if (entry.Event is { } one)
+                {
+                    _lastId = Math.Max(_lastId, one.Id);
+                    Keep(one, entry.IsApart).RestoredSinceMs = entry.SinceMs;
+                }
+                else
+                {
+                    _startMs = entry.SinceMs;
+                }
+            }
+        }
+    }
+
+    private History Keep(NodeEvent one, bool isApart)
+    {
+        if (!_histories.TryGetValue((one.Kind, isApart), out History? history))
+        {
+            _histories[(one.Kind, isApart)] = history = new History();
+        }
+
+        // An estimate of the event's memory. Its line counts twice, because the names occur both in a field and in a
+        // text.
+        history.Events.Add(one, FixedBytes + (2 * sizeof(char) * one.Line().Length));
+        return history;
     }
 
     private void Tell(NodeEvent one, bool isLogged, bool isApart)
     {
-        string line = one.Line();
         lock (_lock)
         {
             _lastId = Math.Max(_lastId + 1, one.TimeMs * IdsPerMs);
-            if (!_histories.TryGetValue((one.Kind, isApart), out NewestItems<NodeEvent>? history))
-            {
-                _histories[(one.Kind, isApart)] = history = new(MaxEventsOfAKind, MaxBytesOfAKind);
-            }
-
-            // An estimate of the event's memory. Its line counts twice, because the names occur both in a field and in
-            // a text.
-            history.Add(one with { Id = _lastId }, FixedBytes + (2 * sizeof(char) * line.Length));
+            Keep(one with { Id = _lastId }, isApart);
         }
 
+        Added?.Invoke();
         if (isLogged && logger.IsEnabled(LogLevel.Information))
         {
-            line = ForeignText.OneLine(line, int.MaxValue, '?');
+            string line = ForeignText.OneLine(one.Line(), int.MaxValue, '?');
             Told(
                 logger, line, one.Kind, one.Subject, one.What, one.Why, one.User, one.Host, one.Client, one.Topic,
                 one.Group, one.TransactionalId, one.Error, one.Cause, one.DurationMs, one.WaitedFor, one.Count);
@@ -136,4 +180,14 @@ internal sealed partial class EventLog(int nodeId, TimeProvider time, ILogger lo
         string? client, string? topic, string? group, string? transactionalId, string? error, string? cause,
         long? durationMs, string? waitedFor, int count);
 #pragma warning restore SYSLIB1015
+
+    private sealed class History
+    {
+        public NewestItems<NodeEvent> Events { get; } = new(MaxEventsOfAKind, MaxBytesOfAKind);
+
+        public long RestoredSinceMs { get; set; }
+
+        /// <summary>The time before which events were dropped, also in an earlier run; 0 if none was.</summary>
+        public long SinceMs => Events.HasDropped ? Events.Items.First().TimeMs : RestoredSinceMs;
+    }
 }

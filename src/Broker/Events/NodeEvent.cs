@@ -98,7 +98,14 @@ public static class EventKinds
     /// deletion of records.</summary>
     public const string Routine = "routine";
 
-    public static IReadOnlyList<string> All { get; } = [Change, Refusal, Group, Rebalance, Transaction, Routine];
+    /// <summary>The kind of the event with which a node reports that it has become the active controller.</summary>
+    public const string Controller = "controller";
+
+    /// <summary>The kind of the moves, throttles and elections of a balance, which can be thousands.</summary>
+    public const string Balance = "balance";
+
+    public static IReadOnlyList<string> All { get; } =
+        [Change, Refusal, Group, Rebalance, Transaction, Routine, Controller, Balance];
 }
 
 /// <summary>The causes of rebalances.</summary>

@@ -244,6 +244,7 @@ public sealed class KafkaNode
         _core.Quorum.Register(new LeaderWatcher(leader =>
         {
             ControllerChanged();
+            Watching.OnLeader(leader);
             if (leader.LeaderId is not null)
             {
                 hasLeader.TrySetResult();

@@ -34,6 +34,12 @@ internal static class TransactionRules
         short serverVersion,
         long nowMs)
     {
+        if (producer.AbortsOnlyStartMs is { } startMs
+            && (known is not { Status: TransactionStatus.Ongoing } || known.StartTimestampMs != startMs))
+        {
+            return new TransactionTransition(ErrorCode.InvalidTxnState);
+        }
+
         if (known is null)
         {
             if (newProducerId is not { } id)

@@ -12,6 +12,7 @@ using KRaftSharp.Protocol.Topics;
 using KRaftSharp.Quorum.Acls;
 using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Quorum.Raft;
 
 namespace KRaftSharp.Broker.Watching;
 
@@ -31,6 +32,7 @@ internal sealed class NodeWatch(
     private static readonly EventPace LoginPace = new(perPeriod: 1, maxKeys: 100) { IsLogged = false };
 
     private readonly ConcurrentDictionary<(ApiKey Api, ErrorCode Error), long> _errors = new();
+    private LeaderAndEpoch _lastLeader;
 
     public EventLog Events => events;
 
@@ -58,6 +60,21 @@ internal sealed class NodeWatch(
     /// are kept apart from the other changes.</summary>
     public void OnLoss(string topic, string what) =>
         events.Add(NodeEvent.OfTopic(EventKinds.Change, topic, what), isApart: true);
+
+    /// <summary>Adds an event if this node has become the active controller. Only the winner of an election reports it,
+    /// because a node that was down learns of it too late. Call it on the quorum's strand.</summary>
+    public void OnLeader(LeaderAndEpoch leader)
+    {
+        if (leader.IsLeader(nodeId))
+        {
+            string after = _lastLeader.LeaderId is { } last && last != nodeId ? $", after node {last}" : "";
+            events.Add(new NodeEvent(
+                EventKinds.Controller, $"node {nodeId}",
+                $"became the active controller in epoch {leader.Epoch}{after}"));
+        }
+
+        _lastLeader = leader.LeaderId is null ? _lastLeader : leader;
+    }
 
     public void OnLoginFailed(ConnectionContext connection, string reason) => events.Add(
         new NodeEvent(EventKinds.Refusal, $"listener {connection.ListenerName}", "refused to authenticate")

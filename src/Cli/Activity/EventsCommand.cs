@@ -17,8 +17,12 @@ internal sealed class EventsCommand
         ["time", "node", "kind", "subject", "what", "why", "count", "client", "user", "host"];
 
     private readonly ActivityFilters _filters = new();
-    private readonly Option<string[]> _kinds = new("--kind") { Description = "Only this kind; can be repeated" };
     private readonly Option<bool> _follow = new("--follow", "-f") { Description = "Go on with new events" };
+
+    private readonly Option<string[]> _kinds = new("--kind")
+    {
+        Description = "Only this kind; can be repeated. The steps of a balance need this option, --topic or --client",
+    };
 
     private readonly Option<int?> _limit = new("--limit")
     {

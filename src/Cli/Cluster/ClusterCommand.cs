@@ -198,7 +198,9 @@ internal static class ClusterCommand
             IReadOnlyList<TopicView> topics = await side.Topics.ListAsync(includeInternal: true, cancellation);
             return BrokerEffects.OfRemoval(
                 id, cluster.Brokers.Any(broker => broker.Id == id),
-                topics.Sum(topic => topic.Partitions.Count(partition => partition.Replicas.Contains(id))));
+                from topic in topics
+                from one in topic.Partitions
+                select new ReplicaSet($"{topic.Name}-{one.Index}", one.Replicas, one.Isr));
         }
         catch (KafkaException)
         {

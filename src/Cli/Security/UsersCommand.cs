@@ -74,16 +74,18 @@ internal static class UsersCommand
             string password = await PasswordAsync(context, cancellation);
             ScramMechanism[] wanted = Mechanisms(context.Value(mechanisms));
             await using KafkaAdmin admin = context.Admin();
+            var known = (await admin.Users.DescribeAsync([user], cancellation))[user];
+
             // Without --mechanism, also change the password of each mechanism that the user already has, so that the
             // old password does not stay valid there.
-            if (context.Value(mechanisms) is not { Length: > 0 }
-                && (await admin.Users.DescribeAsync([user], cancellation))[user] is { Error: ErrorCode.None } known)
+            if (context.Value(mechanisms) is not { Length: > 0 } && known.IsOk)
             {
                 wanted = [.. known.Value.Select(credential => credential.Mechanism).Union(wanted)];
             }
 
             NodeFacts node = await new ChangeFacts(context, admin, cancellation).NodeAsync();
-            Confirmation.Tell(context, UserEffects.OfChange(user, node));
+            Confirmation.Tell(
+                context, [.. known.IsOk ? [] : UserEffects.OfCreation(user), .. UserEffects.OfChange(user, node)]);
             int code = await AlterAsync(
                 context, admin, user,
                 wanted.Select(one => ScramChange.Set(user, one, password, context.Value(iterations))),

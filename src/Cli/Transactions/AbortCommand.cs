@@ -2,6 +2,7 @@ using System.CommandLine;
 using KRaftSharp.Cli.Topics;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
+using KRaftSharp.Operations.Transactions;
 
 namespace KRaftSharp.Cli.Transactions;
 
@@ -39,7 +40,7 @@ internal static class AbortCommand
                     $"'kraftsharp transactions producers {partition.Topic}:{partition.Partition}' shows them");
             }
 
-            await admin.Transactions.AbortAsync(OpenTransactions.AbortOf(partition, found), cancellation);
+            await admin.Transactions.AbortAsync(new OpenTransaction(partition, found).ToAbort(), cancellation);
             context.Done(
                 $"{partition}: the transaction of producer {found.ProducerId} is aborted",
                 ("partition", partition.ToString()), ("producerId", found.ProducerId),

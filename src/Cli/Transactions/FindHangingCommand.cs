@@ -3,6 +3,7 @@ using KRaftSharp.Cli.Output;
 using KRaftSharp.Cli.Topics;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
+using KRaftSharp.Operations.Transactions;
 
 namespace KRaftSharp.Cli.Transactions;
 
@@ -32,27 +33,24 @@ internal static class FindHangingCommand
             long latestMs = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds() - (long)limit.TotalMilliseconds;
             var producers = context.SkipFailed(
                 "partition", await admin.Transactions.DescribeProducersAsync(partitions, cancellation));
-            context.Screen.Show(Show(await OpenTransactions.FindHangingAsync(
-                admin, producers.OrderBy(one => one.Key.Topic).ThenBy(one => one.Key.Partition), latestMs,
-                cancellation)));
+            context.Screen.Show(Show(await new ClientTransactions(admin, cancellation).FindHangingAsync(
+                producers.OrderBy(one => one.Key.Topic).ThenBy(one => one.Key.Partition), latestMs)));
             return 0;
         });
     }
 
-    private static Report Show(IEnumerable<(TopicPartition Partition, ProducerDescription Producer)> hanging)
+    private static Report Show(IEnumerable<OpenTransaction> hanging)
     {
         Report report = new(
             "topic", "partition", "producer id", "epoch", "start offset", "last time", "abort with")
         {
             Empty = "no hanging transactions",
         };
-        foreach ((TopicPartition partition, ProducerDescription producer) in hanging)
+        foreach (OpenTransaction one in hanging)
         {
             report.Add(
-                partition.Topic, partition.Partition, producer.ProducerId, producer.Epoch,
-                producer.TransactionStartOffset, Cell.Time(producer.LastTimestampMs),
-                $"transactions abort {partition.Topic}:{partition.Partition} "
-                + $"--start-offset {producer.TransactionStartOffset}");
+                one.Partition.Topic, one.Partition.Partition, one.Producer.ProducerId, one.Producer.Epoch,
+                one.StartOffset, Cell.Time(one.Producer.LastTimestampMs), one.AbortArguments());
         }
 
         return report;

@@ -23,6 +23,15 @@ internal static class ConfigEffects
             : OfUnreadKey(resource, change.Name, node, change.Value) ?? OfSameValue(resource, current, change))
         .OfType<Effect>();
 
+    /// <summary>For a change of the default of all brokers, names the brokers that keep a value of their own.</summary>
+    public static IEnumerable<Effect> OfOverrides(
+        ConfigResource resource, IEnumerable<ConfigChange> changes, Func<string, IEnumerable<int>> brokersThatSet) =>
+        from change in changes
+        where resource is { Type: ConfigResourceType.Broker, Name: "" }
+        let brokers = string.Join(", ", brokersThatSet(change.Name))
+        where brokers.Length > 0
+        select Effect.Notice($"This has no effect on broker {brokers}, which has its own value of {change.Name}.");
+
     /// <summary>Returns those of a resource's configs that are set on the resource itself.</summary>
     public static IEnumerable<(string Key, string? Value)> SetOn(
         ConfigResource resource, IReadOnlyList<ConfigEntry>? current) =>

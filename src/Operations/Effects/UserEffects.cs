@@ -4,6 +4,19 @@ namespace KRaftSharp.Operations.Effects;
 /// made.</summary>
 internal static class UserEffects
 {
+    private const string Prefix = "User:";
+
+    /// <summary>Rejects the principal of an ACL as the name of a new user, because no such ACL would match it.
+    /// </summary>
+    public static IEnumerable<Effect> OfCreation(string user)
+    {
+        if (user.StartsWith(Prefix, StringComparison.OrdinalIgnoreCase))
+        {
+            yield return Effect.Mistake(
+                $"'{user}' is a principal, as ACLs have it. The name of that user is '{user[Prefix.Length..]}'.");
+        }
+    }
+
     /// <summary>Warns if the user also has a PLAIN password. Whoever replaces or deletes a password expects that the
     /// old one stops working.</summary>
     public static IEnumerable<Effect> OfChange(string user, NodeFacts node)

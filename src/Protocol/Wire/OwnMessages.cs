@@ -138,6 +138,9 @@ public static class OwnMessages
     public static readonly OwnMessage<bool?> GrowthConsent =
         new(ApiKey.CreatePartitions, 10_000, OwnRight.OfCarrier, Flag);
 
+    public static readonly OwnMessage<long?> AbortCondition =
+        new(ApiKey.InitProducerId, 10_000, OwnRight.OfCarrier, Number);
+
     public static readonly OwnMessage<OfflinePartitionsData> OfflinePartitions =
         new(ApiKey.ListPartitionReassignments, 10_100, OwnRight.Describe, Schema<OfflinePartitionsData>());
 
@@ -168,7 +171,7 @@ public static class OwnMessages
 
     public static IReadOnlyList<OwnMessage> All { get; } =
     [
-        AcceptLoss, TierIncarnation, Founding, StopNotice, WritesDuringMoves, GrowthConsent,
+        AcceptLoss, TierIncarnation, Founding, StopNotice, WritesDuringMoves, GrowthConsent, AbortCondition,
         ShareWriter, ShareTruncation, ValidationTrial, FileSettings, EndOfEligibility,
         Pulse, PulseConnected, PulseResponded, Amnesia, CommittedOffset, Handover, DirReport, LogReports, MirrorChange,
         WriteCheck, CopyQuery, Restore, Outage, Health, MirrorStatus, MirrorCommand, MirrorForward, Tiers, StrayBytes,

@@ -1,3 +1,4 @@
+using KRaftSharp.Broker.Events;
 using KRaftSharp.Broker.Network;
 using KRaftSharp.Broker.Node;
 using KRaftSharp.Operations.Balancing.Execution;
@@ -113,6 +114,7 @@ internal sealed class NodeBalancer : IMetadataSubscriber, IDisposable
                 _plannedBytes[(int)plan.Cause] += plan.Bytes;
                 var (owner, summary, bytes, rate) = (head.Owner, plan.Summary, plan.Bytes, head.Rate);
                 BalanceLogMessages.Planned(_logger, owner, summary, bytes, rate);
+                _node.Watching.Events.Add(new(EventKinds.Change, "balancer", "began a plan") { Why = summary });
             }
         }
 

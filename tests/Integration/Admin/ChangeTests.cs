@@ -55,6 +55,8 @@ public sealed class ChangeTests(AdminFixture admin) : IClassFixture<AdminFixture
         ["delete /v1/groups/{group_id}"] = (null, 204, ""),
         ["post /v1/groups/{group_id}/offsets:reset"] = ("""{"to":"latest"}""", 200, ""),
         ["post /v1/transactions/{transactional_id}:abort"] = (null, 404, ""),
+        ["post /v1/topics/{topic_name}/partitions/{partition_id}/hanging-transaction:abort"] =
+            (null, 409, "start_offset=0"),
         ["post /v1/quorum/voters"] =
             ("""{"voter_id":2,"directory_id":"AAAAAAAAAAAAAAAAAAAAAg","endpoints":[]}""", 400, ""),
         ["delete /v1/quorum/voters/{voter_id}"] = (null, 400, ""),
@@ -109,6 +111,7 @@ public sealed class ChangeTests(AdminFixture admin) : IClassFixture<AdminFixture
         string url = parts[1]
             .Replace("{cluster_id}", admin.ClusterId, StringComparison.Ordinal)
             .Replace("{broker_id}", "1", StringComparison.Ordinal)
+            .Replace("{partition_id}", "0", StringComparison.Ordinal)
             .Replace("{voter_id}", "2", StringComparison.Ordinal)
             .Replace("{name}", NameIn(parts[1]), StringComparison.Ordinal);
         foreach (string name in new[] { "topic_name", "consumer_group_id", "group_id", "transactional_id" })

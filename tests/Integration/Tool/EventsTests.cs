@@ -1,4 +1,6 @@
 using System.Text;
+using KRaftSharp.Log.Storage;
+using KRaftSharp.Server.Events;
 using KRaftSharp.Testing;
 
 namespace KRaftSharp.Tests.Integration.Tool;
@@ -39,5 +41,32 @@ public sealed class EventsTests
 
         Task<ToolRun> RunAsync(string command, int node = 0) =>
             ToolCluster.RunAsync(command.Split(' '), cluster.Nodes[node].Address, "", terminalWidth: null);
+    }
+
+    [Fact]
+    public async Task Events_ControllerIsKilledAndStarted_HaveItsChangesAndItsSuccessor()
+    {
+        await using KafkaTestCluster cluster = await KafkaTestCluster.StartAsync(3);
+        await Wait.UntilAsync(() => cluster.Controller is not null);
+        TestNode first = cluster.Controller!;
+        first.Node!.Watching.Events.Add(new("change", "topic orders", "changed retention.ms"));
+        await Wait.UntilAsync(() => IsStored(first, "retention.ms"));
+
+        await first.KillAsync();
+        await Wait.UntilAsync(() => cluster.Controller is not null);
+        await first.StartAsync();
+
+        await Wait.UntilAsync(async () => await ToolCluster.RunLineAsync("events", first.Address) is { Code: 0 } run
+            && run.Output.Contains("changed retention.ms", StringComparison.Ordinal)
+            && run.Output.Contains($"node {first.Id}: became the active controller", StringComparison.Ordinal)
+            && run.Output.Contains($", after node {first.Id}", StringComparison.Ordinal));
+    }
+
+    private static bool IsStored(TestNode node, string text)
+    {
+        IStorage storage = node.Node!.Environment.Storage;
+        string path = $"{node.Node.Config.MetadataDirectory}/{EventJournal.FileName}";
+        return storage.FileExists(path)
+            && Encoding.UTF8.GetString(storage.ReadAllBytes(path)).Contains(text, StringComparison.Ordinal);
     }
 }

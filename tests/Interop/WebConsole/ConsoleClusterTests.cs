@@ -215,7 +215,7 @@ public sealed class ConsoleClusterTests(ThreeNodes cluster, ConsoleFixture conso
             await page.ShowsAsync("replicas are offline", ".summary .note:has(a[href$=unhealthy]) ul");
             await page.ShowsAsync("Down", $".brokers [data-key='{victim}']");
             await page.ShowsAsync($"Broker {victim} is fenced", ".log");
-            await page.ShowsAsync("is the active controller", ".log");
+            await page.ShowsAsync("became the active controller", ".log");
             await page.Expect(".chart:first-child path[d*=L] >> nth=0").ToBeAttachedAsync();
             await page.ShowsAsync($"no response from broker {victim}", "section:has(.charts)");
             await page.AuditAsync("killed");

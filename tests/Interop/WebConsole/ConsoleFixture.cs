@@ -60,12 +60,19 @@ public sealed class ConsoleFixture(ThreeNodes cluster) : IAsyncLifetime
     internal Task<ConsolePage> OpenAsync(string address, string? host = null) =>
         OpenAsync(_browser!, host ?? cluster.AdminAddressOf(1), address);
 
-    internal static async Task<ConsolePage> OpenAsync(IBrowser browser, string host, string address)
+    internal static Task<ConsolePage> OpenAsync(IBrowser browser, string host, string address) =>
+        OpenAsync(browser, new Uri($"http://{host}"), address, trustsAnyone: false);
+
+    internal static async Task<ConsolePage> OpenAsync(IBrowser browser, Uri origin, string address, bool trustsAnyone)
     {
-        IPage tab = await browser.NewPageAsync(
-            new() { Permissions = ["clipboard-read", "clipboard-write"], TimezoneId = "Asia/Kolkata" });
+        IPage tab = await browser.NewPageAsync(new()
+        {
+            Permissions = ["clipboard-read", "clipboard-write"],
+            TimezoneId = "Asia/Kolkata",
+            IgnoreHTTPSErrors = trustsAnyone,
+        });
         tab.SetDefaultTimeout(TimeoutMs);
-        ConsolePage page = new(tab, $"http://{host}");
+        ConsolePage page = new(tab, origin.GetLeftPart(UriPartial.Authority));
         await page.GoAsync(address);
         return page;
     }

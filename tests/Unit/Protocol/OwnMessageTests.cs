@@ -79,7 +79,7 @@ public sealed class OwnMessageTests
         Pin(OwnMessages.GrowthConsent, true, "10000:01");
         Pin(OwnMessages.WritesDuringMoves, true, "10102:01");
         Pin(OwnMessages.WritesDuringMoves.Response, true, "10102:01");
-        PinThoseOfOffsets();
+        PinThoseOfCoordinators();
 
         Assert.Empty(OwnMessages.All.Except(_pinned));
     }
@@ -121,8 +121,9 @@ public sealed class OwnMessageTests
     private static string TextOf(TaggedFields fields) =>
         string.Join(' ', fields.Select(field => $"{field.Tag}:{Convert.ToHexString(field.Data.Span)}"));
 
-    private void PinThoseOfOffsets()
+    private void PinThoseOfCoordinators()
     {
+        Pin(OwnMessages.AbortCondition, 5L, "10000:0000000000000005");
         Pin(OwnMessages.OffsetReset, true, "10000:01");
         Pin(OwnMessages.OffsetCopy, true, "10001:01");
         Pin(OwnMessages.CopiesOnly, true, "10002:01");

@@ -47,7 +47,10 @@ internal sealed class InitProducerIdHandler(ProducerIdSource ids, TransactionCoo
         return transactionalId.Length == 0
             ? new TransactionResult(ErrorCode.InvalidRequest)
             : await transactions.InitializeAsync(
-                new TransactionalProducerId(transactionalId, init.ProducerId, init.ProducerEpoch),
+                new TransactionalProducerId(transactionalId, init.ProducerId, init.ProducerEpoch)
+                {
+                    AbortsOnlyStartMs = OwnMessages.AbortCondition.Read(init.UnknownTags),
+                },
                 init.TransactionTimeoutMs, context.Actor);
     }
 }

@@ -39,6 +39,9 @@ internal sealed record ChangeVerb(string Done, string Asked)
     /// and null for the others.</summary>
     public EventPace? Pace { get; init; }
 
+    /// <summary>True for the moves, throttles and elections of which a balance consists.</summary>
+    public bool IsOfPlacement { get; init; }
+
     /// <summary>The kind of the event of a success.</summary>
     public string Kind { get; init; } = EventKinds.Change;
 }

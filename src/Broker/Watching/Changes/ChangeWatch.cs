@@ -46,6 +46,7 @@ internal sealed class ChangeWatch(EventLog events, Func<MetadataImage> image, Ef
         return new PendingChanges(events, before.Topics, changes, IsCheck(request))
         {
             Api = request.Key,
+            IsDuringBalance = before.Configs.Written(ConfigResource.DefaultBroker).Keys.Any(BalanceConfigs.IsRunKey),
             HasUnsentNames = request switch
             {
                 DeleteTopicsRequest delete => delete.Topics.Exists(static one => one.Name is null),

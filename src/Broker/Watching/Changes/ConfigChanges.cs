@@ -17,6 +17,8 @@ internal static class ConfigChanges
     private const sbyte Delete = 1;
     private const sbyte Append = 2;
 
+    private static readonly ChangeVerb Throttle = ChangeVerb.Alter with { IsOfPlacement = true };
+
     /// <summary>The verb for the configs of a new topic. A refusal gives no event for them, because the creation has
     /// its own.</summary>
     public static ChangeVerb Begin { get; } = new("began with", "");
@@ -140,7 +142,8 @@ internal static class ConfigChanges
                 _ => $" from {from} by {(operation == Append ? "adding" : "removing")} {to}",
             };
             string key = KeyOf((sbyte)Resource.Type, Resource.Name);
-            return new Change(_about, ChangeVerb.Alter, key, EventLog.Cut(name) + detail)
+            bool isThrottle = name.Contains(".replication.throttled.", StringComparison.Ordinal);
+            return new Change(_about, isThrottle ? Throttle : ChangeVerb.Alter, key, EventLog.Cut(name) + detail)
             {
                 // The balancer keeps its progress in configs. Its reassignments have events of their own.
                 IsIdle = name.StartsWith(BalanceConfigs.RunPrefix, StringComparison.Ordinal)

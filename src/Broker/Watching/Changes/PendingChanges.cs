@@ -16,6 +16,10 @@ internal sealed class PendingChanges(EventLog events, TopicsImage topics, List<C
 
     public required ApiKey Api { get; init; }
 
+    /// <summary>True if the metadata has a run of the balancer, whether the controller or the CLI carries it out.
+    /// </summary>
+    public bool IsDuringBalance { get; init; }
+
     /// <summary>True if the requesting user may not know the names of the topics, because it has sent only their ids,
     /// or an HTTP route has built the request. That user then gets no text of a refusal, which could reveal a
     /// name.</summary>
@@ -55,7 +59,8 @@ internal sealed class PendingChanges(EventLog events, TopicsImage topics, List<C
                 string? why = notes?.OldOffsets is { } old
                     ? OffsetChanges.OldOffsetsOf(same.Select(static one => one.Change), old)
                     : Why;
-                TellSuccess(about.By(author) with { Kind = verb.Kind, What = verb.Done + rest, Why = why }, verb);
+                string kind = verb.IsOfPlacement && IsDuringBalance ? EventKinds.Balance : verb.Kind;
+                TellSuccess(about.By(author) with { Kind = kind, What = verb.Done + rest, Why = why }, verb);
             }
             else
             {

@@ -10,10 +10,12 @@ namespace KRaftSharp.Broker.Watching.Changes;
 internal static class TopicChanges
 {
     private static readonly ChangeVerb Grow = new("raised the partitions", "raise the partitions");
-    private static readonly ChangeVerb Reassign = new("began to reassign", "reassign");
-    private static readonly ChangeVerb Cancel = new("cancelled the reassignment of", "cancel the reassignment of");
+    private static readonly ChangeVerb Reassign = new("began to reassign", "reassign") { IsOfPlacement = true };
     private static readonly ChangeVerb Move = new("began to move", "move");
     private static readonly ChangeVerb GiveUp = new("was told to give up the corrupt records of", "give up records of");
+
+    private static readonly ChangeVerb Cancel =
+        new("cancelled the reassignment of", "cancel the reassignment of") { IsOfPlacement = true };
 
     // These events are limited, because Kafka Streams deletes the records of its repartition topics twice a minute.
     private static readonly ChangeVerb DeleteRecords = new("deleted the records", "delete the records")
@@ -93,8 +95,9 @@ internal static class TopicChanges
 
     private static IEnumerable<Change> Elections(ElectLeadersRequest elect)
     {
-        string kind = elect.ElectionType == 0 ? "a preferred" : "an unclean";
-        ChangeVerb verb = new($"ran {kind} election in", $"run {kind} election in");
+        bool isPreferred = elect.ElectionType == 0;
+        string kind = isPreferred ? "a preferred" : "an unclean";
+        ChangeVerb verb = new($"ran {kind} election in", $"run {kind} election in") { IsOfPlacement = isPreferred };
         return elect.TopicPartitions is { } named
             ? from topic in named
               from index in topic.Partitions

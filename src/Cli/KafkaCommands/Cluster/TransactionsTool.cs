@@ -1,6 +1,7 @@
 using KRaftSharp.Cli.Transactions;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
+using KRaftSharp.Operations.Transactions;
 using KRaftSharp.Client.Metadata;
 
 namespace KRaftSharp.Cli.KafkaCommands;
@@ -122,7 +123,7 @@ internal sealed class TransactionsTool : KafkaCommand
                 (await ProducersAsync()).FirstOrDefault(one => offset >= 0 && one.TransactionStartOffset == offset)
                 ?? throw new CommandException(
                     $"Could not find any open transactions starting at offset {offset} on partition {Partition}");
-            await Admin.Transactions.AbortAsync(OpenTransactions.AbortOf(Partition, producer));
+            await Admin.Transactions.AbortAsync(new OpenTransaction(Partition, producer).ToAbort());
             return;
         }
 
@@ -152,8 +153,8 @@ internal sealed class TransactionsTool : KafkaCommand
         long beforeMs = NowMs - ((Args.Number<int>("max-transaction-timeout") ?? 15L) * MinuteMs);
         var producers = (await Admin.Transactions.ProducersAtAsync(partitions, broker))
             .Select(found => KeyValuePair.Create(found.Key, found.Value.Value));
-        Print(new TextTable<(TopicPartition Partition, ProducerDescription Producer)>(
-                await OpenTransactions.FindHangingAsync(Admin, producers, beforeMs - 1, Stopping))
+        Print(new TextTable<OpenTransaction>(
+                await new ClientTransactions(Admin, Stopping).FindHangingAsync(producers, beforeMs - 1))
             .Add("Topic", one => one.Partition.Topic).Add("Partition", one => one.Partition.Partition)
             .Add("ProducerId", one => one.Producer.ProducerId).Add("ProducerEpoch", one => one.Producer.Epoch)
             .Add("CoordinatorEpoch", one => one.Producer.CoordinatorEpoch)

@@ -112,27 +112,7 @@ public sealed class TransactionAdmin
         [spec.Partition],
         new ItemCall<TopicPartition, bool, WriteTxnMarkersResponse>(
             new LeaderRoute(_calls.Cluster),
-            _ => new WriteTxnMarkersRequest
-            {
-                Markers =
-                [
-                    new WriteTxnMarkersRequest.WritableTxnMarker
-                    {
-                        ProducerId = spec.ProducerId,
-                        ProducerEpoch = spec.ProducerEpoch,
-                        CoordinatorEpoch = spec.CoordinatorEpoch,
-                        TransactionResult = false,
-                        Topics =
-                        [
-                            new WriteTxnMarkersRequest.WritableTxnMarkerTopic
-                            {
-                                Name = spec.Partition.Topic,
-                                PartitionIndexes = [spec.Partition.Partition],
-                            },
-                        ],
-                    },
-                ],
-            },
+            _ => spec.ToRequest(),
             (response, _) =>
                 from marker in response.Markers
                 from topic in marker.Topics

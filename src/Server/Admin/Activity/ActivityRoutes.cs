@@ -32,6 +32,7 @@ internal sealed class ActivityRoutes(AdminServices services)
             [
                 .. Filters,
                 new("kind", "string", $"Only these kinds, separated by commas: {string.Join(", ", EventKinds.All)}."),
+                new("filter", "string", "Only those that contain all these words, in any case. * stands for any text."),
                 new("limit", "integer", $"The number of the newest events (default {DefaultLimit}; 0 for all)."),
             ],
         },
@@ -57,6 +58,9 @@ internal sealed class ActivityRoutes(AdminServices services)
                 $"kind must be one of {string.Join(", ", EventKinds.All)}, not {unknown}")
             : new ActivityQuery(
                 Topic: call.Query("topic"), Group: call.Query("group"), Client: call.Query("client"), Kinds: kinds,
-                SinceMs: call.QueryLong("since", 0), Limit: (int)call.QueryLong("limit", DefaultLimit, max: 1_000_000));
+                SinceMs: call.QueryLong("since", 0), Limit: (int)call.QueryLong("limit", DefaultLimit, max: 1_000_000))
+            {
+                Words = call.Query("filter"),
+            };
     }
 }

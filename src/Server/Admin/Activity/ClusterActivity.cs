@@ -6,6 +6,7 @@ using KRaftSharp.Broker.Node;
 using KRaftSharp.Broker.Security;
 using KRaftSharp.Broker.Security.Authorization;
 using KRaftSharp.Broker.Watching.Clients;
+using KRaftSharp.Operations;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Scheduling;
 using KRaftSharp.Server.Admin.Health;
@@ -37,14 +38,15 @@ internal sealed class ClusterActivity(KafkaNode node, TimeProvider time)
     public async Task<EventsData> EventsAsync(ActivityQuery query, ActivityReader reader)
     {
         // The limit counts only the events that the reader may see, and the verdict on a group needs all its events. So
-        // the nodes may apply the limit themselves only if no ACLs filter the events, and no group is asked for.
-        bool isEarly = !node.Authorizer.IsEnabled && query.Group is null && query.Limit > 0;
+        // the nodes may apply the limit themselves only if no ACLs or words filter the events, and no group is given.
+        bool isEarly = !node.Authorizer.IsEnabled && query is { Group: null, Words: null, Limit: > 0 };
+        NameFilter words = new(query.Words);
         (NodeActivity[] parts, ActivitySource[] sources) =
             await GatherAsync(query with { WantsClients = false, Limit = isEarly ? query.Limit + 1 : 0 });
         List<NodeEvent> events =
         [
             .. parts.SelectMany(static part => part.Events).Select(reader.View).OfType<NodeEvent>()
-                .OrderBy(static one => one.TimeMs),
+                .Where(one => words.Matches(one.Line())).OrderBy(static one => one.TimeMs),
         ];
         int omitted = query.Limit > 0 ? Math.Max(0, events.Count - query.Limit) : 0;
         return new EventsData(events[omitted..], omitted, RebalanceVerdicts.Of(events, time.WallClockMs()), sources);

@@ -80,6 +80,29 @@ internal static class ClusterHealth
         return reasons;
     }
 
+    /// <summary>Lists what is unavailable already because a node is out of service. To stop such a node changes
+    /// nothing, so <see cref="CheckRestart"/> alone would call it safe.</summary>
+    /// <param name="lost">Null if the node responds.</param>
+    public static IReadOnlyList<HealthReason> CheckAbsence(MetadataImage image, int node, UnreachableNode? lost)
+    {
+        List<HealthReason> reasons = [];
+        if (lost is not null)
+        {
+            reasons.Add(HealthCodes.UnreachableNodes.Finding($"Node {node} is down: it {lost.Cause}", []));
+        }
+
+        string[] offline =
+        [
+            .. from topic in image.Topics.InNameOrder
+               from one in topic.Partitions
+               where !one.Value.HasLeader && one.Value.Replicas.Contains(node)
+               select $"{topic.Name}-{one.Key}",
+        ];
+        Add(reasons, HealthCodes.Leaderless, offline, "partition of this broker is", "partitions of this broker are",
+            "offline");
+        return reasons;
+    }
+
     /// <summary>Lists the partitions that would fail without a broker, and that have another replica which can still
     /// catch up. For these, a restart is worth delaying.</summary>
     /// <param name="isUnreachable">True for a node that is lost, although the metadata may not show that yet.</param>

@@ -59,6 +59,10 @@ internal sealed class AdminHttpException(int status, int code, string message) :
 
     public static AdminHttpException BadRequest(string message) => new(400, 40002, message);
 
+    /// <summary>Creates the exception for a change whose request describes a state that no longer holds.</summary>
+    public static AdminHttpException Outdated(string difference, int status = 409) =>
+        new(status, (status * 100) + 2, $"{difference}. Nothing was changed");
+
     public static AdminHttpException NotFound(string message) => new(404, 404, message);
 
     /// <summary>Creates the exception for a Kafka error.</summary>

@@ -28,6 +28,10 @@ internal sealed class HttpChange(AdminCall call, EventLog events)
     /// <summary>True once a Kafka request or a mirror has added an event for this request.</summary>
     public bool HasTold { get; set; }
 
+    /// <summary>The event of a success, for a route whose Kafka requests do not say what the caller has asked for.
+    /// </summary>
+    public NodeEvent? Done { get; set; }
+
     public static Actor ActorOf(AdminCall call) => ActorOf(call.Http, call.Caller.User?.Principal
         ?? (call.Caller.Method == "open" ? AdminCaller.Anonymous : $"Token:{call.Caller.Role}"));
 
@@ -57,7 +61,18 @@ internal sealed class HttpChange(AdminCall call, EventLog events)
         // A request that another node has passed on already has its event on that node.
         bool isPassedOn = call.Caller is { User: null } or { Method: "open" }
             && call.Http.Request.Headers.ContainsKey(AdminDispatcher.NodeHeader);
-        if (HasTold || isPassedOn)
+        if (isPassedOn)
+        {
+            return;
+        }
+
+        if (refusal is null && Done is { } done)
+        {
+            events.Add(done.By(Actor));
+            return;
+        }
+
+        if (HasTold)
         {
             return;
         }
@@ -84,12 +99,13 @@ internal sealed class HttpChange(AdminCall call, EventLog events)
 
         // Only the messages of these statuses go into the event. Any other can repeat a part of the body, such as a
         // password.
+        bool hasSafeMessage = refusal.Status is 403 or 404 or 409 or 412 or 503;
         told = told with
         {
             Kind = EventKinds.Refusal,
             What = $"refused {request}",
             WhatForAuthor = refusal.Status == 403 ? $"refused {request}" : null,
-            Why = $"HTTP {refusal.Status}" + (refusal.Status is 403 or 404 or 409 or 503 ? $": {refusal.Message}" : ""),
+            Why = $"HTTP {refusal.Status}" + (hasSafeMessage ? $": {refusal.Message}" : ""),
         };
         events.Add(told, RefusalPace, $"{refusal.Status} {Actor.User} {Actor.Host} {request}");
     }

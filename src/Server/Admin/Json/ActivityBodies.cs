@@ -18,7 +18,15 @@ internal sealed record ActivityQuery(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string[]? FactsWithKeys { get; init; }
 
-    public bool Matches(NodeEvent one) => one.TimeMs >= SinceMs
+    /// <summary>The words that an event's line must contain. Only the node that merges the events applies them, after
+    /// it has removed what the reader may not see.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Words { get; init; }
+
+    // The steps of one balance would fill any list, so only a query that narrows the events gets them.
+    private bool IncludesSteps => Kinds is [_, ..] || (Topic ?? Client ?? Words) is not null;
+
+    public bool Matches(NodeEvent one) => one.TimeMs >= SinceMs && (one.Kind != EventKinds.Balance || IncludesSteps)
         && Is(Topic, one.Topic) && Is(Group, one.Group) && (Is(Client, one.Client) || Is(Client, one.WaitedFor))
         && !(After ?? []).Any(cursor => cursor.Node == one.Node && cursor.Id >= one.Id);
 

@@ -11,7 +11,10 @@ namespace KRaftSharp.Server.Admin.Json;
 internal sealed record OverviewData(
     string ClusterId, int Node, long TimeMs, long MetadataOffset, int? Controller, int Epoch, QuorumData? Quorum,
     IReadOnlyList<BrokerState> Brokers, CensusData Partitions, HealthResult Health, IReadOnlyList<NodeSample> Nodes,
-    bool IsQuorumDynamic);
+    bool IsQuorumDynamic, IReadOnlyList<ControllerAddress> Controllers);
+
+/// <summary>One listener of a registered controller, whether it is a voter or not.</summary>
+internal sealed record ControllerAddress(int Id, string Name, string Host, int Port);
 
 /// <summary>A broker in the overview.</summary>
 /// <param name="State">alive, stopping, unreachable or fenced.</param>

@@ -57,3 +57,7 @@ internal sealed record TransactionData(
 /// <param name="OpenSince">The first offset of its open transaction; null for none.</param>
 internal sealed record ProducerData(
     long ProducerId, int ProducerEpoch, int LastSequence, long LastTimestampMs, long? OpenSince);
+
+/// <summary>A transaction that a partition has open, and that no coordinator will end.</summary>
+internal sealed record HangingData(
+    string Topic, int Partition, long ProducerId, long StartOffset, long LastTimestampMs);

@@ -51,6 +51,10 @@ internal sealed record NodeSample(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? ListenersWithoutKeys { get; init; }
 
+    /// <summary>The first of those in the partitions that the node leads. Null if there is none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<HangingData>? HangingTransactions { get; init; }
+
     /// <summary>The node's lasting failures. Null if it has none, and on an older release.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<Condition>? Conditions { get; init; }

@@ -11,7 +11,9 @@ internal sealed record PartitionBody(string Topic, int Partition);
 internal sealed record ReassignBody(IReadOnlyList<MoveBody> Moves);
 
 /// <param name="Replicas">The target replicas, preferred leader first. Null cancels the reassignment.</param>
-internal sealed record MoveBody(string Topic, int Partition, IReadOnlyList<int>? Replicas = null);
+/// <param name="Current">The replicas that the caller has seen, or null for no check.</param>
+internal sealed record MoveBody(
+    string Topic, int Partition, IReadOnlyList<int>? Replicas = null, IReadOnlyList<int>? Current = null);
 
 internal sealed record ReassignmentState(
     string Topic, int Partition, IReadOnlyList<int> Replicas, IReadOnlyList<int> AddingReplicas,

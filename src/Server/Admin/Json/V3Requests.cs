@@ -23,7 +23,9 @@ internal sealed record UpdateConfigBody(string? Value);
 internal sealed record AlterConfigsBody(IReadOnlyList<AlterConfigBody> Data, bool? ValidateOnly = null);
 
 /// <param name="Operation">SET (the default) or DELETE.</param>
-internal sealed record AlterConfigBody(string Name, string? Value = null, string? Operation = null);
+/// <param name="Current">The value that the caller has seen, or null for no check.</param>
+internal sealed record AlterConfigBody(
+    string Name, string? Value = null, string? Operation = null, string? Current = null);
 
 /// <summary>An ACL entry. Values are spelled as in Kafka's ACL tool.</summary>
 internal sealed record AclBody(

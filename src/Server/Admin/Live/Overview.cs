@@ -65,7 +65,10 @@ internal sealed class Overview(AdminServices services)
                 census.UnderMinIsr.Count, census.NotPreferred, census.Reassigning, census.OfflineReplicas.Count),
             health with { Scans = ScanHealth.Scans(samples) },
             [.. samples.Where(one => one.Node == reach.Self || image.Cluster.Broker(one.Node) is not null)],
-            services.Node.Quorum.KRaftVersion > 0);
+            services.Node.Quorum.KRaftVersion > 0,
+            [.. from controller in image.Cluster.Controllers.Values
+                from listener in controller.Listeners.Values
+                select new ControllerAddress(controller.Id, listener.Name, listener.Host, listener.Port)]);
     }
 
     /// <summary>Returns the result of a call, or null if the time limit ends first.</summary>

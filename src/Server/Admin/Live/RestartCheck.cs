@@ -62,10 +62,12 @@ internal static class RestartCheck
         // A caller asks each second while it waits, so the nodes read their files only when that wait is over.
         (HealthReason[] logins, IEnumerable<HealthReason> warnings) =
             waitFor.Length == 0 ? await (asking ?? AskNodesAsync(services, reach, id)) : ([], []);
-        return HealthResult.Of([.. failing.Count > 0 ? failing : awaited, .. quorum, .. logins, .. warnings]) with
-        {
-            WaitFor = [.. waitFor, .. logins],
-        };
+        HealthReason[] reasons =
+        [
+            .. ClusterHealth.CheckAbsence(image, id, reach.Unreachable.FirstOrDefault(one => one.Node == id)),
+            .. failing.Count > 0 ? failing : awaited, .. quorum, .. logins, .. warnings,
+        ];
+        return HealthResult.Of(reasons) with { WaitFor = [.. waitFor, .. logins] };
     }
 
     private static async Task<(HealthReason[] WaitFor, IEnumerable<HealthReason> Warnings)> AskNodesAsync(

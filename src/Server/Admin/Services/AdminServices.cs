@@ -125,6 +125,8 @@ internal sealed class AdminServices : IDisposable
 
     public required NodeBalancer Balancer { get; init; }
 
+    public required HangingWatch Hanging { get; init; }
+
     /// <summary>Checks now whether this node would start again. The next <see cref="Sample"/> has the result.</summary>
     public Func<Task> CheckNextStartAsync { get; init; } = static () => Task.CompletedTask;
 
@@ -186,6 +188,7 @@ internal sealed class AdminServices : IDisposable
             {
                 Store = Store?.State(),
                 NextStart = NextStartWarning(),
+                HangingTransactions = Hanging.Read(),
                 ListenersWithoutKeys = Logins.Security.ListenersWithoutKeys is [_, ..] names ? names : null,
                 Conditions = Node.Conditions.Read() is { Count: > 0 } conditions ? conditions : null,
             };

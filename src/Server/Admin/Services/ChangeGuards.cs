@@ -47,6 +47,7 @@ internal sealed class ChangeGuards(AdminServices services, AdminCall call)
                     topic.Name, topic.Partitions.Values.Min(one => one.Replicas.Length),
                     changes.Select(one => (one.Name, one.Value)))
                 : [],
+            .. ConfigEffects.OfOverrides(resource, changes, BrokersThatSet),
             .. ConfigEffects.Of(loss),
             .. resource.Type == ConfigResourceType.Topic
                 ? await OfValidationAsync(
@@ -90,7 +91,8 @@ internal sealed class ChangeGuards(AdminServices services, AdminCall call)
         call.Review(effects.Of(entity, values, stored));
     }
 
-    public void ReviewPassword(string user) => call.Review(UserEffects.OfChange(user, Facts()));
+    public void ReviewPassword(string user, bool isNew) =>
+        call.Review([.. isNew ? UserEffects.OfCreation(user) : [], .. UserEffects.OfChange(user, Facts())]);
 
     public void ReviewDeletion(string user, bool keepsOne) =>
         call.Review(UserEffects.OfDeletion(user, keepsOne, Facts()));
@@ -111,6 +113,9 @@ internal sealed class ChangeGuards(AdminServices services, AdminCall call)
         var ends = await services.Offsets.ListAsync(starts.Keys, OffsetCalls.Latest);
         return ends.Count < keys.Length ? null : ends.Values.Sum() - starts.Values.Sum();
     }
+
+    private IEnumerable<int> BrokersThatSet(string key) => services.Image.Cluster.Brokers.Keys.Where(
+        id => services.Image.Configs.Written(Metadata.ConfigResource.Broker(id)).ContainsKey(key));
 
     private AclEffects Acls() => new([.. services.Image.Acls.Entries.Values.Select(BindingOf)], Facts());
 

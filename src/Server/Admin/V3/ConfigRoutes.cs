@@ -42,7 +42,9 @@ internal sealed class ConfigRoutes(AdminServices services)
     [
         new("GET", V3Scope.Root + path, read, $"The settings of {owner}.", call => ListAsync(call, resource))
         { Response = AdminJson.Default.V3ListConfigData, Query = Paging },
-        new("POST", V3Scope.Root + path + ":alter", change, $"Changes settings of {owner} atomically.",
+        new("POST", V3Scope.Root + path + ":alter", change,
+            $"Changes settings of {owner} atomically. An entry with current is rejected with 409 unless the setting "
+            + "has that value.",
             call => AlterAsync(call, resource))
         { Body = AdminJson.Default.AlterConfigsBody, Success = 204, Query = [.. Changing, Estimate] },
         new("GET", V3Scope.Root + path + "/{name}", read, $"A setting of {owner}.",
@@ -105,7 +107,30 @@ internal sealed class ConfigRoutes(AdminServices services)
             var other =>
                 throw AdminHttpException.BadRequest($"{change.Name}: operation must be SET or DELETE, not {other}"),
         })];
+        await ConfirmCurrentAsync(resource, [.. body.Data.Where(change => change.Current is not null)]);
         return await ChangeAsync(call, resource, changes, call.IsDryRun || body.ValidateOnly == true);
+    }
+
+    private async Task ConfirmCurrentAsync(Resource resource, AlterConfigBody[] changes)
+    {
+        if (changes.Length == 0)
+        {
+            return;
+        }
+
+        IReadOnlyList<DescribedConfig> configs = await services.Configs.DescribeAsync(
+            resource.Type, resource.Name, Array.ConvertAll(changes, change => change.Name));
+        string[] differences =
+        [
+            .. from change in changes
+               join config in configs on change.Name equals config.Name
+               where config.Value != change.Current
+               select $"{config.Name} was changed to '{config.Value}' meanwhile",
+        ];
+        if (differences.Length > 0)
+        {
+            throw AdminHttpException.Outdated(string.Join(", and ", differences));
+        }
     }
 
     private async Task<AdminResponse> ChangeAsync(

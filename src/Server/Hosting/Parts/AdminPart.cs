@@ -15,11 +15,13 @@ using KRaftSharp.Server.Admin.Budget;
 using KRaftSharp.Server.Admin.Health;
 using KRaftSharp.Server.Admin.Http;
 using KRaftSharp.Server.Admin.Json;
+using KRaftSharp.Server.Admin.Kafka;
 using KRaftSharp.Server.Admin.Live;
 using KRaftSharp.Server.Admin.Peers;
 using KRaftSharp.Server.Admin.RegistryHttp;
 using KRaftSharp.Server.Admin.Services;
 using KRaftSharp.Server.Balancing;
+using KRaftSharp.Server.Events;
 using KRaftSharp.Server.Faults;
 using KRaftSharp.Server.Heap;
 using KRaftSharp.Server.SchemaRegistry;
@@ -41,6 +43,11 @@ internal sealed class AdminPart(
         new ProcessHeap(), () => HeapUser.Of(node, listeners.Sum(listener => listener.ConnectionCount)),
         node.Conditions, TimeProvider.System);
 
+    private readonly EventJournal _journal = new(
+        node.Watching.Events, node.Environment.Storage, node.Config.MetadataDirectory, node.Conditions,
+        TimeProvider.System);
+
+    private readonly HangingWatch _hanging = new(node, TimeProvider.System);
     private readonly NodeBalancer _balancer = new(node);
     private readonly StoppingNodes _stopping = new(TimeProvider.System);
     private RegistryServer? _registryServer;
@@ -81,11 +88,14 @@ internal sealed class AdminPart(
             Faults = Faults,
             Mirrors = _mirrors,
             Balancer = _balancer,
+            Hanging = _hanging,
             CheckNextStartAsync = () => NextStart?.RunNowAsync() ?? Task.CompletedTask,
             NextStartWarning = () => NextStart?.Warning,
         });
         node.Watch.Start();
         _heap.Start();
+        _journal.Start();
+        _hanging.Start(() => new TransactionCalls(_services.Value.Kafka));
         Store?.Start();
         OwnHandlers own = node.OwnHandlers;
         own.Serve(ListenerKind.Broker, OwnMessages.Outage, (_, _) => ReportAsync(isFull: false));
@@ -171,6 +181,7 @@ internal sealed class AdminPart(
     {
         node.Watch.Dispose();
         _heap.Dispose();
+        _hanging.Dispose();
         NextStart?.Dispose();
         _mirrors.Dispose();
         _balancer.Dispose();
@@ -184,5 +195,7 @@ internal sealed class AdminPart(
         {
             _services.Value.Dispose();
         }
+
+        await _journal.DisposeAsync();
     }
 }

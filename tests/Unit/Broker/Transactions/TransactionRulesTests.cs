@@ -23,6 +23,22 @@ public sealed class TransactionRulesTests
         Assert.Equal((7L, (short)0, TransactionStatus.Empty), (next.ProducerId, next.ProducerEpoch, next.Status));
     }
 
+    [Theory]
+    [InlineData(nameof(TransactionStatus.Ongoing), 100, true)]
+    [InlineData(nameof(TransactionStatus.Ongoing), 101, false)]
+    [InlineData(nameof(TransactionStatus.PrepareCommit), 100, false)]
+    [InlineData(nameof(TransactionStatus.CompleteCommit), 100, false)]
+    public void Abort_OfOneTransaction_FencesOnlyWhileThatIsOpen(string status, long startMs, bool fences)
+    {
+        TransactionMetadata known = Known(Enum.Parse<TransactionStatus>(status)) with { StartTimestampMs = startMs };
+
+        TransactionTransition result = TransactionRules.Initialize(
+            known, new("x", -1, -1) { AbortsOnlyStartMs = 100 }, Timeout, null, V2, Now);
+
+        Assert.Equal(fences, result.Next is not null);
+        Assert.Equal(fences ? ErrorCode.ConcurrentTransactions : ErrorCode.InvalidTxnState, result.Error);
+    }
+
     /// <summary>KIP-890: the next id and epoch are in use before the last markers are written, so no producer is fenced
     /// yet.</summary>
     [Theory]

@@ -3,6 +3,7 @@ using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Acls;
 using KRaftSharp.Server.Admin.Activity;
+using KRaftSharp.Server.Admin.Json;
 using KRaftSharp.Tests.Unit.Broker.Apis;
 
 namespace KRaftSharp.Tests.Unit.Broker.Watching;
@@ -292,6 +293,24 @@ public sealed class ChangeEventTests
         ],
         ValidateOnly = validates,
     };
+
+    [Theory]
+    [InlineData(false, EventKinds.Change)]
+    [InlineData(true, EventKinds.Balance)]
+    public void Throttle_WhileARunIsStored_IsAStepThatOnlyANarrowQueryLists(bool isRunning, string kind)
+    {
+        ManualConnection job = Cluster.As(Job);
+        job.Call(Creation("t"));
+        job.Call(Alteration(4, "", ("kraftsharp.balance.run|cordon|9", isRunning ? "" : null)));
+
+        job.Call(Alteration(2, "t", ("leader.replication.throttled.replicas", "0:1"), ("retention.ms", "5")));
+
+        NodeEvent throttle = Cluster.Events().Single(one => one.What.Contains("throttled"));
+        Assert.Equal(kind, throttle.Kind);
+        Assert.Equal(EventKinds.Change, Cluster.Events().Single(one => one.What.Contains("retention")).Kind);
+        Assert.Equal(!isRunning, new ActivityQuery().Matches(throttle));
+        Assert.True(new ActivityQuery(Topic: "t").Matches(throttle));
+    }
 
     private static IncrementalAlterConfigsRequest Alteration(
         sbyte type, string resource, params (string Key, string? Value)[] configs) => new()

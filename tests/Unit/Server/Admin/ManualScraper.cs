@@ -30,6 +30,7 @@ internal sealed class ManualScraper : IDisposable
             Registry = null!,
             Stores = null!,
             Mirrors = null!,
+            Hanging = new(node, node.Environment.Time),
             Balancer = null!,
         };
         _sources =

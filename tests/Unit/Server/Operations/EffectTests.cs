@@ -146,6 +146,22 @@ public sealed class EffectTests
         };
     }
 
+    [Theory]
+    [InlineData("3", "3", "Loss", "the only copy of 1 partition (t-0)")]
+    [InlineData("13", "3", "Loss", "No other replica is in sync for 1 partition (t-0)")]
+    [InlineData("13", "", "Loss", "No other replica is in sync")]
+    [InlineData("13", "1", null, "")]
+    [InlineData("1", "1", null, "")]
+    public void Unregistering_ByTheOtherReplicas_NamesTheLastCopies(
+        string replicas, string isr, string? kind, string text)
+    {
+        ReplicaSet partition = new("t-0", [.. replicas.Select(id => id - '0')], [.. isr.Select(id => id - '0')]);
+
+        AssertOne(
+            kind, text,
+            BrokerEffects.OfRemoval(3, isRunning: false, [partition]).Where(one => one.Kind != EffectKind.Notice));
+    }
+
     private static void AssertOne(string? kind, string text, IEnumerable<Effect> effects)
     {
         Effect? effect = effects.SingleOrDefault();

@@ -4,7 +4,7 @@ import { allows, call, emit, get, on, session, url, withQuery } from './lib/api.
 import { dateTime } from './lib/format.js';
 import { connect, disconnect, live, loadBrokers } from './lib/live.js';
 import { View } from './ui/view.js';
-import { button, empty, heading, link, note, pill } from './ui/widgets.js';
+import { button, empty, heading, link, note, pill, toast } from './ui/widgets.js';
 import { brokerPage } from './pages/broker.js';
 import { HEALTH, clusterPage } from './pages/cluster.js';
 import { groupPage } from './pages/group.js';
@@ -14,7 +14,6 @@ import { metadataPage } from './pages/metadata.js';
 import { schemasPage, subjectPage } from './pages/schemas.js';
 import { topicPage } from './pages/topic.js';
 import { topicsPage } from './pages/topics.js';
-import { transactionsPage } from './pages/transactions.js';
 
 /** @param {View} view @param {string} [name] */
 const mirrorsPage = (view, name) => [heading(name ?? 'Mirrors', name && link('#/mirrors', 'Mirrors')),
@@ -31,7 +30,8 @@ const PAGES = new Map(Object.entries({
   clients: ['Clients', 'M3 3h10v7H3zM1 13h14', (view, tab) => activityPage(view, 'Clients', 'clientsPage', tab)],
   events: ['Events', 'M1 8h3l2-5 4 10 2-5h3', view => activityPage(view, 'Events', 'eventsPage')],
   schemas: ['Schemas', 'M6 2H4v4L2 8l2 2v4h2M10 2h2v4l2 2-2 2v4h-2', schemasPage, subjectPage],
-  transactions: ['Transactions', 'M2 5h12l-3-3M14 11H2l3 3', transactionsPage],
+  transactions: ['Transactions', 'M2 5h12l-3-3M14 11H2l3 3', view => [heading('Transactions'),
+    view.lazy(async () => (await import('./pages/transactions.js')).transactionsPage(view))]],
   mirrors: ['Mirrors', 'M8 1v14M5 4v8l-4-4zM11 4v8l4-4z', mirrorsPage],
   backups: ['Backups', 'M2 3h12v3H2zM3 6v7h10V6M6.5 9h3',
     view => [heading('Backups'), view.lazy(async () => (await import('./pages/backups.js')).backupsPage(view))]],
@@ -88,12 +88,23 @@ function show() {
   fill($('nav'), offered.length > 0 && Object.entries(MENU).map(([title, names]) =>
     h('div', { role: 'group', 'aria-label': title }, h('small', { 'aria-hidden': 'true' }, title), names.map(entry))));
   Object.assign($('menu'), { hidden: !offered.length, ariaExpanded: false });
+  if (isLoggedIn() && session.login_required) view.follow(followRights, { every: 10_000 });
   document.title = [document.querySelector('h1').textContent, session.cluster_name, 'KRaftSharp']
     .filter(Boolean).join(' · ');
 }
 
 // A browser allows six connections to a host, so hidden tabs give up their streams.
 const updateStream = () => isLoggedIn() && allows('DESCRIBE') && !document.hidden ? connect() : disconnect();
+
+const logOut = () => call('DELETE', '/v1/session')
+  .then(() => location.reload(), error => toast(`The logout failed, so you may still be logged in. ${error.message}`));
+
+/** Draws the page again when the user's permissions have changed, unless that would close a dialog. */
+async function followRights() {
+  const rightsOf = one => JSON.stringify([one.role, one.cluster_operations, one.any_topic_operations]);
+  const now = await get('/v1/session');
+  if (rightsOf(now) !== rightsOf(session) && !document.querySelector('dialog[open]')) await start();
+}
 
 async function start() {
   try {
@@ -103,7 +114,6 @@ async function start() {
     $('main').replaceChildren(note('bad', error.message));
     return setTimeout(start, 2000);
   }
-  const logOut = () => call('DELETE', '/v1/session').finally(() => location.reload());
   fill($('health'));
   showOutage();
   root.classList.remove('disconnected');

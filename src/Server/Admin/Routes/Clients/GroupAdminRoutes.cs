@@ -107,6 +107,9 @@ internal sealed class GroupAdminRoutes(AdminServices services)
             throw AdminHttpException.Of(error);
         }
 
+        call.ConfirmSeen(
+            $"The offsets of group {group} have changed since the preview",
+            plan.Before.Select(one => $"{one.Key} {one.Value}"));
         call.Review(plan.Effects);
         if (!call.IsDryRun && plan.After.Count > 0)
         {

@@ -32,6 +32,11 @@ internal sealed class QuotaRoutes(AdminServices services)
     private async ValueTask<AdminResponse> AlterAsync(AdminCall call)
     {
         QuotaData body = await call.ReadAsync(SecurityJson.Default.QuotaData);
+        if (body.Values.Count == 0)
+        {
+            throw AdminHttpException.BadRequest("A quota needs at least one limit to set or to remove");
+        }
+
         AlterClientQuotasRequest.EntryData entry = new();
         foreach ((string type, string? name) in body.Entity)
         {

@@ -1,119 +1,125 @@
-using KRaftSharp.Client.Admin.Calls;
-using KRaftSharp.Protocol;
-using KRaftSharp.Protocol.Messages;
-using KRaftSharp.Quorum.Topics;
+using KRaftSharp.Broker.Events;
+using KRaftSharp.Client;
+using KRaftSharp.Operations.Transactions;
 using KRaftSharp.Server.Admin.Http;
 using KRaftSharp.Server.Admin.Json;
+using KRaftSharp.Server.Admin.Kafka;
 using KRaftSharp.Server.Admin.Services;
 
 namespace KRaftSharp.Server.Admin.Routes.Clients;
 
-/// <summary>Routes that describe transactions and producers, and abort hanging transactions.</summary>
+/// <summary>Routes that describe transactions and producers, and abort open and hanging transactions.</summary>
 internal sealed class TransactionRoutes(AdminServices services)
 {
-    private const sbyte TransactionKey = 1;
-    private const int AbortTimeoutMs = 60_000;
+    private const string Partition = "/v1/topics/{topic_name}/partitions/{partition_id}";
+
+    private static readonly AdminQuery Started = new(
+        "started_ms", "integer",
+        "Abort only the transaction with this start. If it has ended, the response is 409, and nothing is changed.");
+
+    private static readonly AdminQuery StartOffset = new("start_offset", "integer", "Its first offset (required).");
+
+    private readonly TransactionCalls _calls = new(services.Kafka);
 
     public IEnumerable<AdminRoute> Routes =>
     [
         new("GET", "/v1/transactions", Right.PerItem, "All transactional ids with their states.", ListAsync)
         { Response = AdminJson.Default.IReadOnlyListTransactionSummary },
         new("GET", "/v1/transactions/{transactional_id}", Right.DescribeTransaction, "A transactional id.",
-            async call =>
-            AdminResponse.Ok(await DescribeAsync(call.Route("transactional_id")), AdminJson.Default.TransactionData))
+            async call => AdminResponse.Ok(
+                await _calls.DescribeAsync(call.Route("transactional_id")), AdminJson.Default.TransactionData))
         { Response = AdminJson.Default.TransactionData },
         new("POST", "/v1/transactions/{transactional_id}:abort", Right.WriteTransaction,
             "Fences the producer and aborts its open transaction.", AbortAsync)
-        { Success = 204, Query = [AdminQuery.DryRun] },
-        new("GET", "/v1/topics/{topic_name}/partitions/{partition_id}/producers", Right.ReadTopic,
-            "The active producers of a partition.", ProducersAsync)
+        { Success = 204, Query = [AdminQuery.DryRun, Started] },
+        new("GET", Partition + "/producers", Right.ReadTopic, "The active producers of a partition.", ProducersAsync)
         { Response = AdminJson.Default.IReadOnlyListProducerData },
+        new("POST", Partition + "/hanging-transaction:abort", Right.AlterCluster,
+            "Aborts a hanging transaction in this partition. Rejected with 409 unless it hangs now.", AbortHangingAsync)
+        { Success = 204, Query = [AdminQuery.DryRun, StartOffset] },
     ];
+
+    private static TopicPartition PartitionOf(AdminCall call) =>
+        new(call.Route("topic_name"), call.RouteInt("partition_id"));
+
+    private static AdminHttpException Ended(TransactionData now, long? startedMs) => AdminHttpException.Outdated(
+        (now.StartedMs == startedMs ? now.State : null) switch
+        {
+            "PrepareCommit" or "CompleteCommit" => "This transaction has already committed",
+            "PrepareAbort" or "CompleteAbort" => "This transaction has already been aborted",
+            _ => "This transaction has already ended, and its producer has continued",
+        });
 
     private async ValueTask<AdminResponse> ListAsync(AdminCall call)
     {
-        IReadOnlyList<List<TransactionSummary>> lists =
-            await services.Kafka.CallCoordinatorsAsync(TopicNames.TransactionState, ListAsync);
-        IReadOnlyList<TransactionSummary> all = Coordinators.Join(lists, one => one.TransactionalId);
+        IReadOnlyList<TransactionSummary> all =
+        [
+            .. from one in await _calls.ListAsync([])
+               select new TransactionSummary(one.TransactionalId, one.ProducerId, one.State, one.CoordinatorId),
+        ];
         return AdminResponse.Ok(all, AdminJson.Default.IReadOnlyListTransactionSummary);
     }
 
-    private Task<List<TransactionSummary>> ListAsync(int broker) =>
-        services.Kafka.CallAsync(broker, new ListTransactionsRequest(), (ListTransactionsResponse response) =>
-        {
-            AdminHttpException.ThrowIf(response.ErrorCode);
-            return response.TransactionStates.ConvertAll(state =>
-                new TransactionSummary(state.TransactionalId, state.ProducerId, state.TransactionState, broker));
-        });
-
-    private Task<TransactionData> DescribeAsync(string id) => services.Kafka.AtCoordinatorAsync(
-        id, coordinator => DescribeAsync(id, coordinator), TransactionKey);
-
-    private async Task<TransactionData> DescribeAsync(string id, int coordinator)
-    {
-        DescribeTransactionsRequest request = new() { TransactionalIds = [id] };
-        return await services.Kafka.CallAsync(coordinator, request, (DescribeTransactionsResponse response) =>
-        {
-            DescribeTransactionsResponse.TransactionStateValue state = response.TransactionStates[0];
-            AdminHttpException.ThrowIf(state.ErrorCode);
-            return new TransactionData(
-                state.TransactionalId, state.ProducerId, state.ProducerEpoch, state.TransactionState, coordinator,
-                state.TransactionTimeoutMs, state.TransactionStartTimeMs < 0 ? null : state.TransactionStartTimeMs,
-                [.. from topic in state.Topics
-                    from partition in topic.Partitions
-                    select new PartitionBody(topic.Topic, partition)]);
-        });
-    }
-
-    /// <summary>Bumps the producer epoch, which fences the producer and aborts its open transaction.</summary>
     private async ValueTask<AdminResponse> AbortAsync(AdminCall call)
     {
-        TransactionData transaction = await DescribeAsync(call.Route("transactional_id"));
-        if (!call.IsDryRun)
+        string id = call.Route("transactional_id");
+        long? startedMs = call.Query(Started.Name) is null ? null : call.QueryLong(Started.Name, 0);
+        TransactionData transaction = await _calls.DescribeAsync(id);
+        bool isOpen = transaction.State == "Ongoing";
+        if (startedMs is not null && (!isOpen || transaction.StartedMs != startedMs))
         {
-            InitProducerIdRequest request = new()
-            {
-                TransactionalId = transaction.TransactionalId,
-
-                // Ask for no more than the transaction's own timeout, because transaction.max.timeout.ms can be lower
-                // than AbortTimeoutMs, and the coordinator would then reject the request.
-                TransactionTimeoutMs = Math.Min(AbortTimeoutMs, transaction.TimeoutMs),
-                ProducerId = -1,
-                ProducerEpoch = -1,
-            };
-            await services.Kafka.CallAsync(transaction.Coordinator, request, (InitProducerIdResponse response) =>
-            {
-                // CONCURRENT_TRANSACTIONS means that the abort is in progress.
-                if (response.ErrorCode != ErrorCode.ConcurrentTransactions)
-                {
-                    AdminHttpException.ThrowIf(response.ErrorCode);
-                }
-
-                return true;
-            });
+            throw Ended(transaction, startedMs);
         }
 
+        if (!call.IsDryRun && !await _calls.FenceAsync(transaction, startedMs))
+        {
+            throw Ended(await _calls.DescribeAsync(id), startedMs);
+        }
+
+        HttpChange.Current?.Done = NodeEvent.OfTransaction(
+            EventKinds.Change, id, isOpen ? "its open transaction was aborted" : "its producer was fenced");
         return AdminResponse.NoContent;
+    }
+
+    private async ValueTask<AdminResponse> AbortHangingAsync(AdminCall call)
+    {
+        TopicPartition partition = PartitionOf(call);
+        long offset = call.Query(StartOffset.Name) is null
+            ? throw AdminHttpException.BadRequest($"{StartOffset.Name} is required")
+            : call.QueryLong(StartOffset.Name, 0);
+        OpenTransaction hanging = await FindHangingAsync(partition, offset);
+        if (!call.IsDryRun)
+        {
+            await _calls.AbortAsync(hanging.ToAbort());
+        }
+
+        HttpChange.Current?.Done = NodeEvent.OfTopic(
+            EventKinds.Change, partition.Topic,
+            $"aborted the hanging transaction at offset {offset} of partition {partition.Partition}");
+        return AdminResponse.NoContent;
+    }
+
+    private async Task<OpenTransaction> FindHangingAsync(TopicPartition partition, long offset)
+    {
+        // The caller may lack the permissions to see the partition's producers and all transactional ids.
+        using IDisposable scope = AdminCaller.AsNode();
+        List<OpenTransaction> open = await HangingTransactions.ReadOpenAsync(_calls, [partition]);
+        OpenTransaction named = open.Find(one => one.StartOffset == offset)
+            ?? throw AdminHttpException.Outdated($"{partition} has no open transaction at offset {offset}");
+        return await HangingTransactions.FindAsync(_calls, [named]) is [var hanging]
+            ? hanging
+            : throw AdminHttpException.Outdated($"The transaction at offset {offset} of {partition} does not hang");
     }
 
     private async ValueTask<AdminResponse> ProducersAsync(AdminCall call)
     {
-        string topic = call.Route("topic_name");
-        int partition = call.RouteInt("partition_id");
-        DescribeProducersRequest request = new()
-        {
-            Topics = [new DescribeProducersRequest.TopicRequest { Name = topic, PartitionIndexes = [partition] }],
-        };
-        return await services.Kafka.AtLeaderAsync(
-            topic, partition, leader => services.Kafka.CallAsync(leader, request, (
-            DescribeProducersResponse response) =>
-        {
-            DescribeProducersResponse.PartitionResponse result = response.Topics[0].Partitions[0];
-            AdminHttpException.ThrowIf(result.ErrorCode, result.ErrorMessage);
-            IReadOnlyList<ProducerData> producers = result.ActiveProducers.ConvertAll(producer => new ProducerData(
-                producer.ProducerId, producer.ProducerEpoch, producer.LastSequence, producer.LastTimestamp,
-                producer.CurrentTxnStartOffset < 0 ? null : producer.CurrentTxnStartOffset));
-            return AdminResponse.Ok(producers, AdminJson.Default.IReadOnlyListProducerData);
-        }));
+        IReadOnlyList<ProducerData> producers =
+        [
+            .. from one in await _calls.DescribeProducersAsync(PartitionOf(call))
+               select new ProducerData(
+                   one.ProducerId, one.Epoch, one.LastSequence, one.LastTimestampMs,
+                   one.TransactionStartOffset < 0 ? null : one.TransactionStartOffset),
+        ];
+        return AdminResponse.Ok(producers, AdminJson.Default.IReadOnlyListProducerData);
     }
 }

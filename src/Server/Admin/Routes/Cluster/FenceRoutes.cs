@@ -1,3 +1,4 @@
+using KRaftSharp.Broker.Events;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Server.Admin.Health;
 using KRaftSharp.Server.Admin.Http;
@@ -32,6 +33,10 @@ internal sealed class FenceRoutes(AdminServices services)
         BrokerRegistration broker = V3.ClusterRoutes.Broker(call, services.Image);
         HealthResult risk = HealthResult.Of(
             ClusterHealth.CheckRestart(services.Image, services.Effective, broker.Id));
+        call.ConfirmSeen(
+            $"The partitions that need broker {broker.Id} have changed since the preview",
+            risk.Reasons.Select(reason => reason.Message));
+        HttpChange.Current?.Done = new(EventKinds.Change, $"broker {broker.Id}", "was fenced by request");
         if (risk.Status == HealthStatus.Red && !call.Flag("force"))
         {
             throw new AdminHttpException(409, 40901, $"{risk.Reasons[0].Message}. Use force=true to fence anyway");
@@ -56,6 +61,7 @@ internal sealed class FenceRoutes(AdminServices services)
     private async ValueTask<AdminResponse> UnfenceAsync(AdminCall call)
     {
         BrokerRegistration broker = V3.ClusterRoutes.Broker(call, services.Image);
+        HttpChange.Current?.Done = new(EventKinds.Change, $"broker {broker.Id}", "was unfenced");
         await services.Kafka.RequireControllerAsync();
         if (broker.Id != services.Node.Config.NodeId)
         {

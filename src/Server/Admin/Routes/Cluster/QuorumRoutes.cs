@@ -48,7 +48,7 @@ internal sealed class QuorumRoutes(AdminServices services)
             });
         }
 
-        QuorumData quorum = await DescribeDynamicAsync();
+        QuorumData quorum = await DescribeDynamicAsync(call);
         VoterEndpointBody controller = CheckCandidate(quorum, request.VoterDirectoryId, body);
         if (!call.IsDryRun)
         {
@@ -102,7 +102,7 @@ internal sealed class QuorumRoutes(AdminServices services)
     {
         int voter = call.RouteInt("voter_id");
         Uuid given = call.Query("directory_id") is { } text ? ParseUuid(text) : default;
-        QuorumData quorum = await DescribeDynamicAsync();
+        QuorumData quorum = await DescribeDynamicAsync(call);
         Uuid directory = ParseUuid(quorum.Voters.FirstOrDefault(replica => replica.Id == voter)?.DirectoryId
             ?? throw AdminHttpException.NotFound($"Node {voter} is not a voter"));
         if (!given.IsZero && given != directory)
@@ -158,9 +158,11 @@ internal sealed class QuorumRoutes(AdminServices services)
     private static IEnumerable<(int Id, string DirectoryId)> KeysOf(IEnumerable<QuorumReplicaData> replicas) =>
         replicas.Select(replica => (replica.Id, replica.DirectoryId));
 
-    private async Task<QuorumData> DescribeDynamicAsync()
+    private async Task<QuorumData> DescribeDynamicAsync(AdminCall call)
     {
         QuorumData quorum = await QuorumCalls.DescribeAsync(services.Kafka);
+        call.ConfirmSeen(
+            "The voters have changed since the preview", KeysOf(quorum.Voters).Select(key => key.ToString()));
         return services.Node.Quorum.KRaftVersion > 0 ? quorum : throw AdminHttpException.BadRequest(
             "The quorum is static: controller.quorum.voters names its voters. To change them, upgrade the feature "
             + "kraft.version to 1 first");

@@ -1,3 +1,4 @@
+using KRaftSharp.Broker.Events;
 using KRaftSharp.Client;
 using KRaftSharp.Operations.Balancing.Execution;
 using KRaftSharp.Operations.Balancing.Planning;
@@ -92,6 +93,9 @@ internal sealed class BalanceRoutes(AdminServices services)
             throw new AdminHttpException(409, 40901, $"Nothing was changed: {rest.Text}");
         }
 
+        call.ConfirmSeen(
+            "The brokers have changed since the preview, so the plan would be another one",
+            NodeCluster.BrokersOf(services.Image).Select(one => $"{one.Id} {one.IsFenced} {one.IsCordoned}"));
         PlanReport report = await PlanAsync(call, survey.WithCordon(drained));
         foreach (int id in added)
         {
@@ -105,13 +109,25 @@ internal sealed class BalanceRoutes(AdminServices services)
         RunRecord request = new() { Head = RunHead.After(Board.Record.Head, RunHead.Request, rate) };
         request.Cordons.UnionWith(drained);
         await StoreAsync(call, request);
+        HttpChange.Current?.Done = Asked(WishOf(drained, added));
         return Respond(report);
     }
+
+    private static NodeEvent Asked(string wish) => new(EventKinds.Change, "balancer", $"was asked to {wish}");
+
+    private static string WishOf(IEnumerable<int> drained, IEnumerable<int> added) => string.Join(
+        " and ",
+        drained.Order().Select(id => $"decommission broker {id}")
+            .Concat(added.Order().Select(id => $"recommission broker {id}")).DefaultIfEmpty("balance the cluster"));
 
     private async ValueTask<AdminResponse> StopAsync(AdminCall call)
     {
         RunHead head = Board.Record.Head ?? throw AdminHttpException.NotFound("The balancer is not running");
+        call.ConfirmSeen(
+            $"The balancer now has another plan: {head.Plan.Summary}",
+            [$"{head.Owner} {head.Term} {head.Plan.TimeMs}"]);
         await StoreAsync(call, new RunRecord { StoppedTerm = head.Term });
+        HttpChange.Current?.Done = Asked("stop");
         return AdminResponse.NoContent;
     }
 

@@ -1,3 +1,4 @@
+using KRaftSharp.Broker.Events;
 using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Quorum.Placement;
@@ -46,6 +47,7 @@ internal sealed class DrainRoutes(AdminServices services)
                     : move)];
         }
 
+        HttpChange.Current?.Done = new(EventKinds.Change, $"broker {broker}", "was asked to give up all its replicas");
         return AdminResponse.Ok(plan, AdminJson.Default.IReadOnlyListDrainMove);
     }
 

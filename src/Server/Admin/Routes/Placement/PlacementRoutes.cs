@@ -24,7 +24,8 @@ internal sealed class PlacementRoutes(AdminServices services)
         new("GET", "/v1/reassignments", Right.DescribeCluster, "The reassignments in progress.", List)
         { Response = AdminJson.Default.IReadOnlyListReassignmentState },
         new("POST", "/v1/reassignments", Right.AlterCluster,
-            "Starts reassignments. An entry without replicas cancels the partition's reassignment.", ReassignAsync)
+            "Starts reassignments. An entry without replicas cancels the partition's reassignment. An entry with "
+            + "current is rejected with 409 unless the partition has those replicas.", ReassignAsync)
         {
             Body = AdminJson.Default.ReassignBody, Response = AdminJson.Default.IReadOnlyListPartitionOpResult,
             Query = DryRun,
@@ -68,6 +69,16 @@ internal sealed class PlacementRoutes(AdminServices services)
     private async ValueTask<AdminResponse> ReassignAsync(AdminCall call)
     {
         ReassignBody body = await call.ReadAsync(AdminJson.Default.ReassignBody);
+        foreach (MoveBody move in body.Moves)
+        {
+            int[]? now = services.Image.Topics.Partition(move.Topic, move.Partition)?.Replicas;
+            if (now is not null && move.Current?.SequenceEqual(now) == false)
+            {
+                throw AdminHttpException.Outdated(
+                    $"{move.Topic}-{move.Partition} now has the replicas {string.Join(", ", now)}");
+            }
+        }
+
         return Respond(await services.Topics.ReassignAsync(
             body.Moves.Select(move => (move.Topic, move.Partition, move.Replicas)), call.IsDryRun));
     }
@@ -80,9 +91,18 @@ internal sealed class PlacementRoutes(AdminServices services)
             throw AdminHttpException.BadRequest($"Broker {broker.Id} is alive: stop it first");
         }
 
-        int replicas = services.Image.Topics.InNameOrder.Sum(
-            topic => topic.Partitions.Values.Count(partition => partition.Replicas.Contains(broker.Id)));
-        call.Review(BrokerEffects.OfRemoval(broker.Id, isRunning: false, replicas));
+        Effect[] effects =
+        [
+            .. BrokerEffects.OfRemoval(
+                broker.Id, isRunning: false,
+                from topic in services.Image.Topics.InNameOrder
+                from one in topic.Partitions
+                select new ReplicaSet($"{topic.Name}-{one.Key}", one.Value.Replicas, one.Value.Isr)),
+        ];
+        call.ConfirmSeen(
+            $"Broker {broker.Id} has run again, or its replicas have changed since the preview",
+            [$"{broker.Epoch}", .. effects.Select(effect => effect.Text)]);
+        call.Review(effects);
         await services.Kafka.ChangeAsync(
             new UnregisterBrokerRequest { BrokerId = broker.Id },
             (UnregisterBrokerResponse response) => (response.ErrorCode, response.ErrorMessage), call.IsDryRun);

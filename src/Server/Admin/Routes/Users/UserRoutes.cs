@@ -59,7 +59,8 @@ internal sealed class UserRoutes(AdminServices services)
                 "The password must not be empty, and iterations must be from 4096 to 16384");
         }
 
-        services.Guards(call).ReviewPassword(user);
+        bool isNew = Algorithms.All(one => Find(services.Image, one, user) is null);
+        services.Guards(call).ReviewPassword(user, isNew);
 
         // Send one request for each mechanism, because a request may change only one credential of a user.
         foreach (ScramAlgorithm algorithm in Named(body.Mechanism))

@@ -54,14 +54,14 @@ export const reassign = (target, replicas) => ({
   about: 'The partition stays available while new replicas copy its log.',
   fields: [field('brokers', 'Brokers, preferred leader first', { value: replicas.join(', ') })],
   request: ({ brokers }) => ['POST', '/v1/reassignments',
-    { moves: [{ ...target, replicas: list(brokers).map(id => integer('A broker id', id)) }] }],
+    { moves: [{ ...target, current: replicas, replicas: list(brokers).map(id => integer('A broker id', id)) }] }],
   preview: previewPartitions,
   done: partitionsDone,
 });
 
-export const cancelReassignment = ({ topic, partition }) => ({
+export const cancelReassignment = ({ topic, partition, replicas: current }) => ({
   title: `Revert the reassignment of ${topic}-${partition}`,
-  request: () => ['POST', '/v1/reassignments', { moves: [{ topic, partition, replicas: null }] }],
+  request: () => ['POST', '/v1/reassignments', { moves: [{ topic, partition, current, replicas: null }] }],
   command: () => ['partitions', 'cancel', `${topic}:${partition}`],
   preview: previewPartitions,
   done: partitionsDone,
@@ -101,7 +101,7 @@ export const unregister = id => ({
   danger: true,
   request: () => ['DELETE', url`/v1/brokers/${id}`],
   command: () => ['cluster', 'unregister', id],
-  preview: accepted,
+  preview: () => note('', 'The broker leaves the list of brokers. If it starts again, it registers again.'),
   done: () => `Unregistered broker ${id}.`,
 });
 
@@ -109,20 +109,28 @@ export const unregister = id => ({
 export const controllerListener = () => get(url`~/brokers/${session.node}/configs/controller.listener.names`)
   .then(({ value }) => list(value)[0], () => undefined);
 
-export const addVoter = listener => ({
+/** Says what a number of voters means for the availability. */
+function tolerance(voters) {
+  const spare = Math.ceil(voters / 2) - 1;
+  return note(spare ? '' : 'warn', `The quorum then has ${plural(voters, 'voter')}, and ${
+    spare ? `survives the failure of ${spare}` : 'stops if one fails'}.`);
+}
+
+/** `known` has the values for the fields, as far as the cluster knows them. */
+export const addVoter = known => ({
   submit: 'Add voter',
   title: 'Add a voter',
   about: 'A running controller joins a dynamic quorum (KIP-853).',
   fields: [
     field('id', 'Node id', { type: 'integer', half: true }), field('directory', 'Directory id', { half: true }),
     field('host', 'Host', { half: true }), field('port', 'Port', { type: 'integer', half: true }),
-    field('name', 'Listener name', { value: listener }),
-  ],
+    field('name', 'Listener name'),
+  ].map(item => ({ ...item, value: known[item.name] })),
   request: ({ id, directory, ...endpoint }) =>
     ['POST', '/v1/quorum/voters', { voter_id: id, directory_id: directory, endpoints: [endpoint] }],
   command: ({ id, directory, name, host, port }) =>
     ['quorum', 'add-voter', id, '--directory-id', directory, '--listener', `${name}=${host}:${port}`],
-  preview: accepted,
+  preview: () => get('/v1/quorum').then(({ voters }) => tolerance(voters.length + 1)),
   done: (_, { id }) => `Added voter ${id}.`,
 });
 
@@ -132,6 +140,7 @@ export const removeVoter = id => ({
   danger: true,
   request: () => ['DELETE', url`/v1/quorum/voters/${id}`],
   command: () => ['quorum', 'remove-voter', id],
-  preview: accepted,
+  preview: () => get('/v1/quorum').then(({ voters, leader }) => [tolerance(voters.length - 1),
+    leader === id && note('', `Node ${id} is the active controller, so the other voters elect a new one.`)]),
   done: () => `Removed voter ${id}.`,
 });

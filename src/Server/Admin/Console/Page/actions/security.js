@@ -33,19 +33,22 @@ const jaas = (name, password, more = '') => 'sasl.jaas.config=org.apache.kafka.c
 const copyable = (title, text) => section([title, copyButton('Copy', () => text)], code(text));
 
 /** Shows a generated password, and the configs with which clients log in. */
-function showLogin({ name, generated, listeners }) {
+function showLogin({ name, generated, listeners, doubt }) {
+  const isOwn = session.principal === `User:${name}`;
   const password = generated ?? 'PASSWORD', isScram = mechanism => mechanism.startsWith('SCRAM-');
   const listener = listeners.find(one => one.sasl_mechanisms.some(isScram));
   const common = listener && `bootstrap.servers=${listener.bootstrap_servers}\nsecurity.protocol=${
     listener.security_protocol}\nsasl.mechanism=${listener.sasl_mechanisms.findLast(isScram)}\n`;
-  const dialog = openDialog(`Credentials of ${name}`, '',
+  const dialog = openDialog(`Credentials of ${name}`, 'secret', doubt && note('bad', doubt),
     generated && [note('warn', 'Copy the password now. The console does not show it again.'),
       copyable('Password', generated)],
+    isOwn && note('', 'This is your own user, so you must log in again with the new password.'),
     !listener ? note('warn', 'No listener offers SCRAM, so clients cannot authenticate with it yet.') : [
       copyable('KRaftSharp and librdkafka', `${common}sasl.username=${name}\nsasl.password=${password}`),
+      h('p.soft', 'For SCRAM, librdkafka and the clients that are built on it need version 2.6.1 or later.'),
       copyable('Java', common + jaas(name, password)),
       listener.security_protocol === 'SASL_SSL' && h('p.soft', "Clients must also trust the brokers' certificates.")],
-    h('div.footer', session.authorizer && button('Give permissions', () => {
+    h('div.footer', session.authorizer && !isOwn && button('Give permissions', () => {
       dialog.close();
       openAction({ submit: 'Create ACLs', ...createAcl(name) });
     }), button('Done', () => dialog.close(), 'primary')));
@@ -61,12 +64,18 @@ export const setPassword = user => ({
       throw new Error(`User ${name} exists already.`);
     }
     const generated = password ? null : newPassword(), listeners = await get('/v1/client-listeners');
-    await call('PUT', url`/v1/users/${name}`, { password: generated ?? password });
+    try {
+      await call('PUT', url`/v1/users/${name}`, { password: generated ?? password });
+    } catch (error) {
+      // Unless the node has rejected the request, the password may be stored, and nobody else knows it.
+      if (!generated || error.status < 500) throw error;
+      return { name, generated, listeners, doubt: `It is unknown whether this password was stored. ${error.message}` };
+    }
     return { name, generated, listeners };
   },
   done: login => {
     showLogin(login);
-    return `Saved user ${login.name}.`;
+    return !login.doubt && `Saved user ${login.name}.`;
   },
 });
 
@@ -154,8 +163,8 @@ export const createToken = {
       max_lifetime_ms: lifetime && integer('The lifetime', lifetime) }],
   done: token => {
     const config = jaas(token.token_id, token.hmac, ' tokenauth="true"');
-    openDialog('New token', '', note('warn', 'Copy the secret now. The console does not show it again.'), code(config),
-      copyButton('Copy', () => config));
+    openDialog('New token', 'secret', note('warn', 'Copy the secret now. The console does not show it again.'),
+      code(config), copyButton('Copy', () => config));
   },
 };
 
@@ -181,6 +190,11 @@ function quotaValue(label, text) {
   return text ? Number(text) : null;
 }
 
+// A limit that the user has not edited is left out, so that the form cannot undo a change that it has not shown.
+const editedLimits = (quota, values) => Object.fromEntries(QUOTAS
+  .filter(([name]) => (values[name] ?? '') !== String(quota?.values[name] ?? ''))
+  .map(([name, label]) => [name, quotaValue(label, values[name])]));
+
 export const setQuota = quota => ({
   title: quota ? `Quota of ${entityText(quota.entity)}` : 'Add a quota',
   submit: 'Save',
@@ -192,8 +206,7 @@ export const setQuota = quota => ({
   request: values => ['POST', '/v1/quotas:alter', {
     entity: quota?.entity
       ?? Object.fromEntries(ENTITIES.map(([type]) => [type, values[type] === DEFAULT_ENTITY ? null : values[type]])),
-    values: Object.fromEntries(QUOTAS.filter(([name]) => values[name] || quota?.values[name])
-      .map(([name, label]) => [name, quotaValue(label, values[name])])),
+    values: editedLimits(quota, values),
   }],
-  done: () => 'Saved the quota.',
+  done: (_, values) => QUOTAS.some(([name]) => values[name]) ? 'Saved the quota.' : 'Removed the quota.',
 });

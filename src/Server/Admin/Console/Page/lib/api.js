@@ -25,8 +25,15 @@ function unreachable(error) {
   throw error.name === 'AbortError' ? error : new Error(UNREACHABLE);
 }
 
-async function send(method, path, body, signal) {
-  const headers = { 'content-type': 'application/json' };
+// A browser removes the segments "." and ".." from a path, even if they are escaped, and would call another route.
+function checkNames(path) {
+  const name = path.split('?')[0].split('/').find(segment => segment === '.' || segment === '..');
+  if (name) throw Object.assign(new Error(`A browser cannot send the name "${name}". Use the CLI.`), { status: 400 });
+}
+
+async function send(method, path, body, signal, seen) {
+  checkNames(path);
+  const headers = { 'content-type': 'application/json', ...seen && { 'if-match': seen } };
   const response = await fetch(path, { method, signal, headers, body: stringify(body) }).catch(unreachable);
   if (response.ok) return response;
   if (response.status === 401 && path !== '/v1/session') emit('unauthorized');
@@ -34,11 +41,12 @@ async function send(method, path, body, signal) {
   throw Object.assign(new Error(error.message ?? `HTTP ${response.status}`), { status: response.status });
 }
 
-/** Returns the body as `result`, and the `warnings` that the node has for a change. */
-export async function change(method, path, body, signal) {
-  const response = await send(method, path, body, signal), text = await response.text();
+/** Returns the body as `result`, and the `warnings` that the node has for a change. A dry run can also return the
+ *  `state` that it has found. With that as `seen`, the node rejects the change if the state is another one by then. */
+export async function change(method, path, body, signal, seen) {
+  const response = await send(method, path, body, signal, seen), text = await response.text();
   const warnings = JSON.parse(`[${response.headers.get('kraftsharp-warning') ?? ''}]`);
-  return { result: text ? parse(text) : null, warnings };
+  return { result: text ? parse(text) : null, warnings, state: response.headers.get('etag') };
 }
 
 export const call = async (method, path, body, signal) => (await change(method, path, body, signal)).result;

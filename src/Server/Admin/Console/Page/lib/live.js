@@ -22,7 +22,7 @@ function accept(now) {
   };
   if (before.controller !== now.controller) {
     if (now.controller === null) note('bad', 'The quorum has no leader');
-    else note('warn', `Node ${now.controller} is the active controller (epoch ${now.epoch})`);
+    else emit('noted'); // the new controller has an event
   }
   const [was, is] = [before, now].map(overview => overview.partitions.under_replicated > 0);
   if (is && !was) note('warn', 'Partitions are under-replicated');

@@ -54,6 +54,7 @@ function configSentence(data, copy) {
 }
 
 const SENTENCES = {
+  Election: data => `Node ${data.node} ${data.what}`,
   NoOpRecord: () => 'Heartbeat of the controller',
   TopicRecord: data => `Topic ${data.name} was created`,
   RemoveTopicRecord: data => `Topic ${nameOf(data.topicId)} was deleted`,
@@ -92,6 +93,10 @@ export async function loadRecords(query) {
   return records;
 }
 
+/** Loads the changes of the active controller in the form of records. The nodes keep them as events. */
+export const loadElections = async () => (await get('/v1/activity/events?kind=controller')).events
+  .map(({ time_ms, node, what }) => ({ type: 'Election', timestamp_ms: time_ms, data: { node, what } }));
+
 const named = (records, textOf) => firstOf([...new Set(records.map(({ data }) => textOf(data)))], 3);
 const inPhase = phase => (_, { copy }) => copy?.phase === phase;
 
@@ -101,6 +106,7 @@ const isConfigChange = (data, { created }) => !mirrorKey(data).length && !runKey
 
 // Type, tone, condition, and the text for several records of one commit: the words after their number, or a function.
 const EVENTS = [
+  ['Election', 'warn', Boolean],
   ['BrokerRegistrationChangeRecord', 'good', data => data.fenced === -1],
   ['BrokerRegistrationChangeRecord', 'bad', data => data.fenced !== -1 && stateOf(data)],
   ['PartitionChangeRecord', 'bad', data => data.leader === -1, 'partitions have no leader'],
@@ -116,7 +122,8 @@ const EVENTS = [
 ];
 
 export async function loadEvents() {
-  const records = await loadRecords(`limit=2000&type=${EVENTS.map(([type]) => type)}`);
+  const query = `limit=2000&type=${EVENTS.map(([type]) => type)}`;
+  const records = (await Promise.all([loadRecords(query), loadElections()])).flat();
   return [...Map.groupBy(records, record => record.timestamp_ms)].flatMap(([ms, commit]) => {
     const created = new Set(commit.filter(({ type }) => type === 'TopicRecord').map(({ data }) => data.name));
     return EVENTS.flatMap(([type, tone, matches, summary]) => {

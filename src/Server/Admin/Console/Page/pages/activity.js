@@ -19,7 +19,8 @@ import { empty, hint, link, note, pill, section, soft, table, toolbar, topicLink
  *   nodes: Source[] }} Events */
 
 const KINDS = [['', 'All kinds'], ['change', 'Changes'], ['refusal', 'Refusals'], ['rebalance', 'Rebalances'],
-  ['group', 'Members and offsets'], ['transaction', 'Transactions'], ['routine', 'Routines of applications']];
+  ['group', 'Members and offsets'], ['transaction', 'Transactions'], ['routine', 'Routines of applications'],
+  ['controller', 'Changes of the active controller'], ['balance', 'Steps of the balancer']];
 const MAX_EVENTS = 1000, MAX_REBALANCES = 8, MAX_LINKS = 4, FOLD_MS = 300_000;
 
 /** @param {View} view */
@@ -91,18 +92,20 @@ function foldedRow(events) {
 /** Lists events, newest first.
  * @param {View} view @param {{ topic?: string, group?: string }} filter */
 export const eventList = (view, filter) => polled(view,
-  () => get(withQuery('/v1/activity/events', { ...filter, kind: queryOf(view).show, limit: MAX_EVENTS }), view.signal),
+  () => get(withQuery('/v1/activity/events',
+    { ...filter, kind: queryOf(view).show, filter: queryOf(view).filter, limit: MAX_EVENTS }), view.signal),
   (/** @type {Events} */ { events, omitted, nodes }) => {
-    const shown = events.filter(event =>
-      view.matches(`${event.subject} ${storyOf(event)} ${event.client ?? ''} ${originOf(event)}`)).reverse();
+    const shown = events.toReversed();
     const rows = queryOf(view).show || filter.group ? shown.map(event => [event]) : fold(shown);
     const offset = offsetOf(view), since = Math.max(0, ...nodes.map(node => node.since_ms ?? 0));
     return [missing(nodes, 'events'),
       !rows.length ? noRows(view, 'No events yet.')
         : h('ol.log', rows.slice(offset, offset + PAGE_SIZE).map(foldedRow)),
       pager(view, rows.length),
-      h('p', h('small', soft(omitted > 0 ? `These are the newest ${exact(MAX_EVENTS)}. The CLI shows more.`
-        : `All events since ${dateTime(since)}. The server log of the nodes has the earlier ones.`)))];
+      h('p', h('small', soft(omitted > 0
+        ? `These are the newest ${exact(MAX_EVENTS)}, since ${dateTime(events[0].time_ms)}. A filter finds older ones.`
+        : `${queryOf(view).filter ? 'The filter has searched all' : 'All'} events since ${dateTime(since)}. `
+          + 'The server log of the nodes has the earlier ones.')))];
   });
 
 /** @param {View} view */

@@ -1,6 +1,6 @@
 // The balance of the brokers, the plan that improves it, and the running moves. This module loads when it is needed.
 import { h } from '../lib/dom.js';
-import { get, url } from '../lib/api.js';
+import { emit, get, url } from '../lib/api.js';
 import { byteRate, bytes, dateTime, duration, exact, partitionName, plural } from '../lib/format.js';
 import { clusterButton, clusterConfigButton, openAction } from '../ui/dialogs.js';
 import { field, integer } from '../ui/forms.js';
@@ -38,8 +38,8 @@ function bars({ brokers, measures, moves }) {
     /** @param {string} when @param {number} value @param {string} tone */
     const bar = (when, value, tone) =>
       h('div.bar', moves > 0 && soft(when), meter(Number(value) / top, tone), format(value));
-    return [capital(name), ({ id, before, after }) =>
-      [bar('now', before[name], moves ? 'earlier' : colour(id)), moves > 0 && bar('after', after[name], colour(id))]];
+    return [capital(name), ({ id, before, after }) => [h('small.narrow', capital(name)),
+      bar('now', before[name], moves ? 'earlier' : colour(id)), moves > 0 && bar('after', after[name], colour(id))]];
   };
   /** @type {Columns<Broker>} */
   const columns = [
@@ -47,7 +47,7 @@ function bars({ brokers, measures, moves }) {
       is_fenced ? pill('Fenced', 'bad') : is_cordoned && pill('Cordoned', 'warn')]],
     ...measures.map(column),
   ];
-  return table('Load of the brokers', columns, brokers);
+  return h('div.loads.cards', table('Load of the brokers', columns, brokers));
 }
 
 /** @param {Plan} plan */
@@ -90,6 +90,7 @@ const stop = {
   title: 'Stop balancing',
   about: 'Cancels the running moves. If the automatic mode is on, it plans again at its next check.',
   request: () => ['DELETE', '/v1/balance'],
+  preview: () => null,
   done: () => 'The moves are being cancelled.',
 };
 
@@ -100,6 +101,9 @@ const setMode = value => ({
     : 'The running moves finish, and no further one starts.',
   request: () => ['PUT', url`~/broker-configs/${ENABLE}`, { value: `${value}` }],
   command: () => ['configs', 'alter', 'broker', 'default', '--set', `${ENABLE}=${value}`],
+  style: value ? 'large' : '',
+  preview: async () => value
+    && [h('p', 'The first check runs at once, and can start this plan:'), showPlan(await get('/v1/balance/plan'))],
   done: () => `The automatic mode is ${value ? 'on' : 'off'}.`,
 });
 
@@ -153,11 +157,19 @@ export function balancePage(view) {
       `up to ${Math.round(deviation * 100)} % from the mean`])),
     section(['Plan', plan.moves > 0 && clusterButton('Balance', balance, 'small')], showPlan(plan)),
   ];
-  const polled = (/** @type {number} */ every) => ({ every, watch: [] });
+  let lastRun = '';
+  // A plan is costly, so it is loaded rarely, and also when a run has begun or ended.
+  /** @param {Status} status */
+  function followRun(status) {
+    const run = `${!!status.run} ${status.plans[0]?.time_ms}`;
+    if (lastRun && run !== lastRun) emit('balanced', null);
+    lastRun = run;
+    return activity(status);
+  }
   return [
     hint('A cluster is even if each broker is within 10 % of the mean in bytes, replicas and preferred leaders.'),
-    view.panel(() => get('/v1/balance/plan'), evenness, polled(10_000)),
-    view.panel(() => get('/v1/balance'), activity, polled(1000)),
+    view.panel(() => get('/v1/balance/plan'), evenness, /** @type {object} */ ({ every: 10_000, events: ['balanced'] })),
+    view.panel(() => get('/v1/balance'), followRun, /** @type {object} */ ({ every: 1000 })),
     placementSections(view),
   ];
 }

@@ -42,13 +42,13 @@ export function clusterPage(view) {
       sampled(now => brokerTable(now, now.brokers)))),
     h('div.pair',
       section(['Quorum', sampled(now => now.is_quorum_dynamic && requiring('ALTER', clusterRights(),
-        changeButton('Add voter', async () => openAction(addVoter(await controllerListener())), 'small')))],
+        changeButton('Add voter', () => openAddVoter([]), 'small')))],
         hint('The voters replicate the metadata log. Their leader is the active controller.'), sampled(quorum)),
       section(['Events', link('#/events', 'Who did what')], view.panel(loadEvents, loaded => {
         events = [...loaded, ...live.events].sort((a, b) => a.ms - b.ms).slice(-100).reverse();
         return !events.length ? empty('No events yet.') : h('ol.log.short', { tabindex: 0, 'aria-label': 'Events' },
           events.map(event => h('li', h('time', dateTime(event.ms)), h(`span.${event.tone}`, event.text))));
-      }, { events: ['committed', 'connected', 'noted'] }))),
+      }, { every: 15_000, events: ['committed', 'connected', 'noted'] }))),
     historySection(view, '/v1/history', nodes => [withoutHistory(nodes), nodeHistory(nodes, events)]),
     section('Scrubbing',
       hint('Each broker checks its files in the background. The counts begin at its last start.'),
@@ -116,7 +116,21 @@ function scanTable(nodes) {
   ], rows, { key: row => row.node });
 }
 
-function quorum({ quorum, time_ms, nodes, health, is_quorum_dynamic }) {
+/** `addresses` are the listeners of the new voter, if it is known. */
+async function openAddVoter(addresses, directory) {
+  const name = await controllerListener();
+  openAction(addVoter({ name, directory, ...addresses.find(one => one.name === name) ?? addresses[0] }));
+}
+
+function voterButton(row, isVoter, { quorum, controllers = [] }) {
+  if (isVoter) return quorum.voters.length > 1 && clusterButton('Remove', removeVoter(row.id));
+  const addresses = controllers.filter(one => one.id === row.id);
+  return addresses.length > 0
+    && requiring('ALTER', clusterRights(), changeButton('Add', () => openAddVoter(addresses, row.directory_id)));
+}
+
+function quorum(now) {
+  const { quorum, time_ms, nodes, health, is_quorum_dynamic } = now;
   if (!quorum) return note('bad', health.outage?.message ?? 'The leader has not described the quorum in time.');
   const isVoter = row => quorum.voters.includes(row);
   const isSilent = ({ last_fetch_ms: ms }) => !ms || time_ms - ms > SILENT_MS;
@@ -137,8 +151,7 @@ function quorum({ quorum, time_ms, nodes, health, is_quorum_dynamic }) {
     ['Log end', row => row.log_end_offset < 0 ? '–' : exact(row.log_end_offset), 'num.wide'],
     ['Lag', row => row.log_end_offset < 0 ? '–' : exact(Math.max(0, row.lag)), 'num.wide'],
     ['Last fetch', row => row.id === quorum.leader ? '–' : lastFetch(row), 'wrap'],
-    is_quorum_dynamic && quorum.voters.length > 1
-      && ['', row => isVoter(row) && clusterButton('Remove', removeVoter(row.id))],
+    is_quorum_dynamic && ['', row => voterButton(row, isVoter(row), now)],
   ], [...quorum.voters, ...quorum.observers]),
   h('p.caption', `Epoch ${quorum.epoch}. A majority has all records below offset ${exact(quorum.high_watermark)}.`,
     latency > 0 && ` A commit takes ${duration(latency)}.`,

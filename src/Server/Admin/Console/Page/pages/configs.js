@@ -19,6 +19,9 @@ const HIDDEN = [['kraftsharp.deletion.protection', 'false'], ['kraftsharp.schema
   .map(([name, value]) => ({ name, value, is_default: true, synonyms: [] }));
 // After a change of these keys a topic can refuse records, so the node's warnings are shown before it is made.
 const VALIDATION = /\.schema\.(id\.)?validation|\.subject\.name\.strategy/;
+// The start of the node's warning for a change that would change nothing.
+const NOTHING = /^Nothing to /;
+const SHARED = 'DYNAMIC_DEFAULT_BROKER_CONFIG';
 let schema;
 
 const rank = row => IMPORTANT.indexOf(row.name.replace(/^log\./, '')) + 1 || (row.ignored ? 200 : 100 + row.is_default);
@@ -28,19 +31,22 @@ const display = (value, words) =>
 export function configsTab(view, resource, owner) {
   const path = url`~/${resource}s/${owner}/configs`, clusterPath = url`~/broker-configs`;
   const isOwn = row => row.source === `DYNAMIC_${resource.toUpperCase()}_CONFIG`;
-  const isShared = row => resource === 'broker' && row.source === 'DYNAMIC_DEFAULT_BROKER_CONFIG';
-  let focusTarget = null, failure = null, rights = null;
+  const isShared = row => resource === 'broker' && row.source === SHARED;
+  let focusTarget = null, failure = null, rights = null, seen = null;
 
   function edit(row, isOpen) {
     focusTarget = `[data-key="${CSS.escape(row.name)}"] ${isOpen ? 'input' : '.buttons button'}`;
     failure = null;
+    seen = null;
     view.set({ edit: isOpen && row.name });
   }
 
   // A reload keeps the form that is on screen, so its elements are looked up through the event.
   async function save(row, form, value) {
-    const target = `${form.elements.scope?.value ?? path}:alter`;
-    const body = { data: [{ name: row.name, value, operation: value === null ? 'DELETE' : 'SET' }] };
+    const scope = form.elements.scope?.value ?? path, target = `${scope}:alter`;
+    const current = scope === path ? seen.value
+      : seen.synonyms.find(({ name, source }) => name === row.name && source === SHARED)?.value;
+    const body = { data: [{ name: row.name, value, operation: value === null ? 'DELETE' : 'SET', current }] };
     const done = () => {
       edit(row, false);
       return `${value === null ? 'Reset' : 'Saved'} ${row.name}.`;
@@ -48,6 +54,8 @@ export function configsTab(view, resource, owner) {
     try {
       const { result: loss, warnings: doubts } = await change('POST', `${target}?dry_run=true&estimate=true`, body);
       if (document.querySelector('dialog[open]')) return; // after a double click
+      const idle = doubts.find(text => NOTHING.test(text));
+      if (idle) throw new Error(idle);
       if (loss || (doubts.length && VALIDATION.test(row.name))) {
         return openAction({
           title: `Change ${row.name}`, submit: 'Change', danger: true, done,
@@ -60,6 +68,8 @@ export function configsTab(view, resource, owner) {
       const { warnings } = await change('POST', target, body);
       changed(done(), warnings);
     } catch (error) {
+      // After a conflict, the message has shown the new value, so the next attempt may replace it.
+      if (error.status === 409) seen = row;
       failure = error.message;
       fill(form.lastChild, note('bad', failure));
     }
@@ -102,7 +112,7 @@ export function configsTab(view, resource, owner) {
   async function load() {
     schema ??= new Map((await get('/v1/config-schema')).map(key => [`${key.resource} ${key.name}`, key]));
     const configs = await getAll(path);
-    rights ??= resource === 'topic' ? (await get(url`/v1/lists/topics?name=${owner}`)).items[0] : clusterRights();
+    rights = resource === 'topic' ? (await get(url`/v1/lists/topics?name=${owner}`)).items[0] : clusterRights();
     if (resource === 'topic') configs.push(...HIDDEN.filter(key => !configs.some(({ name }) => name === key.name)));
     return configs.map(config => ({ ...schema.get(`${resource} ${config.name}`), ...config }))
       .filter(row => view.matches(row.name) && !(view.query.show && row.is_default))
@@ -111,6 +121,7 @@ export function configsTab(view, resource, owner) {
 
   const isEdited = row => view.query.edit === row.name;
   const panel = view.panel(load, rows => {
+    seen ??= rows.find(isEdited); // the editor keeps the value with which it has opened
     queueMicrotask(() => {
       const target = focusTarget && panel.querySelector(focusTarget);
       target?.focus();

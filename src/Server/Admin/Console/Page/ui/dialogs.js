@@ -12,7 +12,8 @@ const USE_FORCE = / ?Use force=true.*$/;
 const quote = text => /^[\w.:@%=,/-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
 const shell = words => code(words.flat(2).filter(word => word !== undefined).map(String).map(quote).join(' '));
 
-/** Opens a dialog, which is modal unless its style ends in "beside". Its `signal` aborts when it closes. */
+/** Opens a dialog, which is modal unless its style ends in "beside". Its `signal` aborts when it closes. One with the
+ *  style "secret" stays when the page changes, as at the end of a session, because it cannot be opened again. */
 export function openDialog(title, style, ...content) {
   const lifetime = new AbortController();
   const onclose = () => {
@@ -21,7 +22,7 @@ export function openDialog(title, style, ...content) {
   };
   const dialog = h(`dialog.${style}`, { 'aria-label': title, onclose },
     h('div.heading', h('h2', title), button('×', () => dialog.close(), 'close', { 'aria-label': 'Close' })), content);
-  on('navigated', onclose, lifetime.signal);
+  if (style !== 'secret') on('navigated', onclose, lifetime.signal);
   document.body.append(dialog);
   if (style.endsWith('beside')) dialog.show();
   else dialog.showModal();
@@ -82,9 +83,10 @@ function commands(action, values, force) {
  *  - confirm: a name to type; command(values): the arguments of the tool; done(result, values): the final message
  *  - oninput(event): runs after each edit of a field.
  *  The node's warnings are shown with the preview, or else with the final message. If it rejects the change for its
- *  harm, the form offers to force it. */
+ *  harm, the form offers to force it. If the state has changed since the dry run, the form shows a new preview. */
 export function openAction(action) {
   const { confirm, preview } = action, status = h('div', { role: 'status' }), equivalent = h('div');
+  const outdated = h('div');
   const fields = fieldSet(action.fields ?? []);
   const typed = fieldSet([confirm && field('typed', `Type ${confirm} to confirm`)]);
   const submit = h(`button.primary.${action.danger ? 'danger' : ''}`, action.submit);
@@ -92,9 +94,9 @@ export function openAction(action) {
   const again = button('Check again', check, 'small');
   const force = h('input', { type: 'checkbox', name: 'consent', oninput: () => invalidate(0) });
   const consent = h('label.check', { hidden: true }, force, 'I accept this. Do it anyway.');
-  const send = ([method, path, body], query) =>
-    change(method, withQuery(path, { ...query, force: force.checked }), body);
-  let revision = 0, timer, isChecked = false, isRunning = false, seen = [];
+  const send = ([method, path, body], query, state) =>
+    change(method, withQuery(path, { ...query, force: force.checked }), body, undefined, state);
+  let revision = 0, timer, isChecked = false, isRunning = false, seen = [], seenState = null;
   const enable = () => {
     submit.disabled = isRunning || (!!preview && !isChecked) || typed.read().typed !== confirm;
   };
@@ -114,11 +116,13 @@ export function openAction(action) {
     try {
       const values = await fields.resolve(), request = action.request?.(values);
       if (request) fill(equivalent, commands(action, values, force.checked));
-      const { result, warnings = [] } = !preview ? {}
+      const { result, warnings = [], state } = !preview ? {}
         : action.check ? { result: await action.check(values) } : await send(request, { dry_run: true });
+      const description = await preview?.(result, values);
       if (current !== revision) return;
       seen = warnings;
-      show(warnings.map(text => note('warn', text)), preview?.(result, values));
+      seenState = state;
+      show(warnings.map(text => note('warn', text)), description);
       isChecked = true;
     } catch (error) {
       if (current === revision && preview) show(note('bad', explain(error), ' ', error.details ?? again));
@@ -137,25 +141,35 @@ export function openAction(action) {
   // A consent is for one change only.
   function onedit(event) {
     action.oninput?.(event);
+    fill(outdated);
     force.checked = false;
     consent.hidden = true;
     invalidate(250);
+  }
+
+  function previewAgain({ message }) {
+    fill(outdated, note('bad', `${message}. Check the new preview.`));
+    force.checked = false;
+    invalidate(0);
   }
 
   async function onsubmit(event) {
     event.preventDefault();
     clearTimeout(timer);
     show();
+    fill(outdated);
     isRunning = true;
     enable();
     try {
       const values = await fields.resolve();
       const { result, warnings = [] } = action.run
-        ? { result: await action.run(values, dialog.signal, show) } : await send(action.request(values));
+        ? { result: await action.run(values, dialog.signal, show) }
+        : await send(action.request(values), {}, seenState);
       changed(action.done(result, values), seen.length ? [] : warnings);
       dialog.close();
     } catch (error) {
-      if (dialog.isConnected) show(note('bad', explain(error)));
+      if (dialog.isConnected && error.status === 412) previewAgain(error);
+      else if (dialog.isConnected) show(note('bad', explain(error)));
       else if (error.name !== 'AbortError') toast(`${action.title} failed: ${error.message}`);
     }
     isRunning = false;
@@ -163,8 +177,8 @@ export function openAction(action) {
   }
 
   const dialog = openDialog(action.title, action.style ?? '', h('form', { onsubmit },
-    action.about && h('p.soft', action.about), h('div', { oninput: onedit }, fields.element), status, consent,
-    h('div', { oninput: enable }, typed.element),
+    action.about && h('p.soft', action.about), h('div', { oninput: onedit }, fields.element), outdated, status,
+    consent, h('div', { oninput: enable }, typed.element),
     action.request && h('details', h('summary', 'Command line'), equivalent),
     h('div.footer', button('Cancel', () => dialog.close()), submit)));
   invalidate(0);

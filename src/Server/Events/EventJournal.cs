@@ -1,0 +1,115 @@
+using System.Threading.Channels;
+using KRaftSharp.Broker.Events;
+using KRaftSharp.Log.Conditions;
+using KRaftSharp.Log.Storage;
+using KRaftSharp.Protocol.Scheduling;
+
+namespace KRaftSharp.Server.Events;
+
+/// <summary>Stores a node's events in a file, so that they survive a restart.</summary>
+/// <remarks>One background task appends the new events, so no request waits for the disk. It replaces the whole file at
+/// the start, after a failure, and when the file has doubled. So the file has at most about twice the events that
+/// the <see cref="EventLog"/> keeps. It is a plain file next to <c>meta.properties</c>, where Apache Kafka and older
+/// releases ignore it.</remarks>
+internal sealed class EventJournal : IAsyncDisposable
+{
+    public const string FileName = "kraftsharp-events.jsonl";
+
+    private const long MinReplacedBytes = 1 << 20;
+
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan CloseTimeout = TimeSpan.FromSeconds(5);
+
+    private static readonly ConditionKind Unsaved = new(
+        "events-unsaved", "A node cannot store its events, so a restart would lose the newest ones",
+        "Check the disk of the metadata directory, and the permissions of the file in the finding.")
+    {
+        ExplainedBy = [HealthCodes.DiskFull, HealthCodes.MetadataDiskFull, HealthCodes.OfflineDirs],
+    };
+
+    private readonly Channel<bool> _wakes = Channel.CreateBounded<bool>(1);
+    private readonly EventLog _events;
+    private readonly IStorage _storage;
+    private readonly ConditionBoard _conditions;
+    private readonly string _path;
+    private readonly ITimer _retry;
+    private Task _writing = Task.CompletedTask;
+
+    // Only the background task uses these. Without a last id, its next write replaces the file.
+    private long? _lastId;
+    private long _replacedBytes;
+
+    /// <summary>Reads the stored events into the log, and writes nothing yet.</summary>
+    public EventJournal(
+        EventLog events, IStorage storage, string directory, ConditionBoard conditions, TimeProvider time)
+    {
+        _events = events;
+        _storage = storage;
+        _conditions = conditions;
+        _path = $"{directory}/{FileName}";
+        _retry = time.CreateTimer(_ => Wake(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        try
+        {
+            events.Restore(storage.FileExists(_path) ? EventLines.Parse(storage.ReadAllBytes(_path)) : []);
+        }
+        catch (StorageException error)
+        {
+            conditions.Raise(Unsaved, _path, new($"The earlier events are lost: {error.Message}") { PatienceMs = 0 });
+        }
+    }
+
+    public void Start()
+    {
+        _events.Added = Wake;
+        Wake();
+        _writing = Task.Run(WriteAllAsync);
+        _writing.OwnedBy(_conditions.OwnerOf(Unsaved, _path));
+    }
+
+    /// <summary>Waits for the last events to be stored, unless the disk hangs.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        _wakes.Writer.TryComplete();
+        await _writing.WaitAsync(CloseTimeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await _retry.DisposeAsync();
+    }
+
+    private void Wake() => _wakes.Writer.TryWrite(true);
+
+    private async Task WriteAllAsync()
+    {
+        await foreach (bool _ in _wakes.Reader.ReadAllAsync())
+        {
+            try
+            {
+                await _storage.RunFlushesAsync(Write);
+                _conditions.Clear(Unsaved, _path);
+            }
+            catch (StorageException error)
+            {
+                _lastId = null;
+                _conditions.Raise(Unsaved, _path, new(error.Message));
+                _retry.Change(RetryDelay, Timeout.InfiniteTimeSpan);
+            }
+        }
+    }
+
+    private void Write()
+    {
+        List<KeptEvent> entries = _events.Export(_lastId);
+        byte[] lines = EventLines.Format(entries);
+        long? newestId = entries.LastOrDefault()?.Event?.Id;
+        if (_lastId is null)
+        {
+            _storage.WriteAtomically(_path, lines);
+            _replacedBytes = lines.Length;
+            _lastId = newestId ?? 0;
+            return;
+        }
+
+        using IStorageFile file = _storage.Open(_path, StorageOpenMode.Existing);
+        file.Write(lines, file.Length);
+        file.Flush();
+        _lastId = file.Length > Math.Max(MinReplacedBytes, 2 * _replacedBytes) ? null : newestId ?? _lastId;
+    }
+}

@@ -73,6 +73,8 @@ external:
   # In a value, {host} stands for the pod's host.
   annotations: {}
   loadBalancerSourceRanges: []
+  # The Services need auth.secret, required client certificates or loadBalancerSourceRanges, unless this is true.
+  allowAnonymous: false
 
 # Sets broker.rack, in one of two ways.
 rack:
@@ -107,8 +109,8 @@ provisioning:
   allowDestructive: false
 
 # A Job tries the image and the settings before a node is touched.
-# It does not connect to object stores or identity providers, and only warns of unknown names in "config". If a setting
-# needs a missing Secret or volume, it checks only the values of the other settings, and no certificate or login.
+# It does not connect to object stores or identity providers. If a setting needs a missing Secret or volume, it checks
+# only the values of the other settings, and no certificate or login.
 # Helm prints its log from version 3.18 on. If the whole check is skipped, Helm's notes say why. For a dependency, Helm
 # shows them only with --render-subchart-notes.
 check:

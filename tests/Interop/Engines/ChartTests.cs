@@ -12,6 +12,9 @@ public sealed class ChartTests
         + "external.type=NodePort,external.hosts={a},resources.limits.cpu=0.5,resources.limits.memory=2048Mi,"
         + "rack.names={a,b},provisioning.topics[0].name=t";
 
+    private const string Balancers = "external.type=LoadBalancer,external.hosts={a,b,c}";
+    private const string ClientCertificates = "config.listener.name.external.ssl.client.auth=required";
+
     [Fact]
     public Task PlainManifests_RenderedAgain_AreUnchanged() => RunAsync(
         "d=$(mktemp -d); trap 'rm -r $d' EXIT; scripts/publish.sh manifests $d; diff -r $d packaging/kubernetes");
@@ -37,6 +40,10 @@ public sealed class ChartTests
     [InlineData("external.type=LoadBalancer,external.hosts={a,a,b,c}", "a different host")]
     [InlineData("external.type=LoadBalancer", "a different host")]
     [InlineData("external.type=NodePort,external.hosts={a},external.port=9094", "outside external.nodePortRange")]
+    [InlineData("external.type=NodePort,external.hosts={a}", "external.allowAnonymous=true")]
+    [InlineData($"{Balancers},tls.secret=t", "external.allowAnonymous=true")]
+    [InlineData($"{Balancers},{ClientCertificates}", "external.allowAnonymous=true")]
+    [InlineData($"{Balancers},external.loadBalancerSourceRanges={{10.0.0.0/8,::/0}}", "external.allowAnonymous=true")]
     [InlineData("backup.schedule=0 24 * * *", "24 is not between 0 and 23")]
     [InlineData("resources.requests.memory=2048m", "Write the unit as Mi")]
     [InlineData("resources.requests.cpu=500M", "cpu")]
@@ -58,6 +65,9 @@ public sealed class ChartTests
     [InlineData("global.imageRegistry=b.test,image.repository=a.test/x/y,image.tag=v", "image: b.test/x/y:v")]
     [InlineData("config.log.retention.hours=72", "KAFKA_LOG_RETENTION_HOURS value: \"72\"")]
     [InlineData("tls.secret=t", "secret: optional: true secretName: t")]
+    [InlineData($"{Balancers},external.allowAnonymous=true", "type: LoadBalancer")]
+    [InlineData($"{Balancers},external.loadBalancerSourceRanges={{10.0.0.0/8}}", "type: LoadBalancer")]
+    [InlineData($"{Balancers},tls.secret=t,{ClientCertificates}", "type: LoadBalancer")]
     [InlineData("paused=true", "serviceName: k-nodes replicas: 0")]
     [InlineData("provisioning.topics[0].name=t,backup.secret=b,backup.restore=true", "replicas: 0 strategy:")]
     [InlineData("provisioning.topics[0].name=t", "k-provision} matchExpressions: [{key: job-name, operator: DoesNot")]

@@ -23,6 +23,11 @@
   {{- if and (eq .type "LoadBalancer") (or (lt (len .hosts) $replicas) (lt (slice .hosts 0 $replicas | uniq | len) $replicas)) }}
     {{- fail "external.hosts needs a different host for each pod." }}
   {{- end }}
+  {{- $needsCertificate := and $.Values.tls.secret (eq (get $.Values.config "listener.name.external.ssl.client.auth" | toString) "required") }}
+  {{- $isLimited := and .loadBalancerSourceRanges (not (regexMatch "/0+\"" (toJson .loadBalancerSourceRanges))) }}
+  {{- if and .type (not (or $.Values.auth.secret $needsCertificate $isLimited .allowAnonymous)) }}
+    {{- fail "external: every client that reaches these Services could read and delete all records. Set auth.secret, or limit a LoadBalancer with external.loadBalancerSourceRanges. If access without a login is meant, set external.allowAnonymous=true." }}
+  {{- end }}
 {{- end }}
 {{- with .Values.transition }}
   {{- if and .step (or (eq .from $protocol) (and (ne .from "PLAINTEXT") (ne $protocol "SASL_SSL"))) }}

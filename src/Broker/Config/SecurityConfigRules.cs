@@ -45,6 +45,7 @@ internal static class SecurityConfigRules
 
     public static void Check(NodeConfig config)
     {
+        CheckAuthorizer(config);
         foreach (ListenerConfig listener in ListenerConfig.UsedBy(config).Where(one => one.UsesTls || one.UsesSasl))
         {
             CheckClasses(listener);
@@ -122,6 +123,20 @@ internal static class SecurityConfigRules
 
     private static string WithoutPrefixes(string name) =>
         name.Split('.', 4) is ["listener", "name", _, var rest] ? WithoutMechanism(rest) : name;
+
+    // A file that names super users, or denies what no ACL allows, expects ACLs to restrict the other users.
+    private static void CheckAuthorizer(NodeConfig config)
+    {
+        string? sign = Array.Find(
+            [OwnConfigs.SuperUsers, OwnConfigs.AllowWithoutAcl],
+            key => config.Properties.GetValueOrDefault(key) is { Length: > 0 });
+        if (sign is not null && !config.IsSet(AuthorizerOptions.ClassKey) && !config.GetBool(OwnConfigs.AllowWithoutAcl)
+            && config.Listeners.Any(listener => new ListenerConfig(config, listener.Name).HasLogins))
+        {
+            throw new NodeConfigException($"{sign} is set, but without an authorizer every user may do everything. "
+                + $"Set {AuthorizerOptions.ClassKey}={AuthorizerOptions.StandardClass}, or remove {sign}.");
+        }
+    }
 
     private static void CheckClasses(ListenerConfig listener)
     {

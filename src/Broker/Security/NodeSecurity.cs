@@ -66,6 +66,7 @@ internal sealed class NodeSecurity : IDisposable
         }
 
         _certificateLogins = [.. _tls.Values.Where(one => one.AsksForCertificates)];
+        _certificateLogins.ForEach(RequireTruststore);
         ToControllers = PeerOf(config.ControllerListenerNames[0], ControllerMechanism);
         ToBrokers = config.IsBroker ? PeerOf(config.InterBrokerListener, BrokerMechanism) : FromControllerToBrokers();
         Renewal = new StoreRenewal(_tls.Values, config.NodeId, logger, conditions)
@@ -157,12 +158,6 @@ internal sealed class NodeSecurity : IDisposable
         {
             yield return $"listener {listener.Name} asks for no client certificate: with SASL_SSL that needs "
                 + $"{listener.Prefix}ssl.client.auth";
-        }
-
-        foreach (ListenerTls tls in _certificateLogins.Where(one => !one.Config.UsesSasl && one.Stores.Trusted is null))
-        {
-            yield return $"listener {tls.Config.Name} accepts client certificates of every CA that the "
-                + "system trusts: set ssl.truststore.location";
         }
 
         foreach (string warning in _tls.Values.Select(one => one.StartWarning).OfType<string>())
@@ -278,6 +273,12 @@ internal sealed class NodeSecurity : IDisposable
         _renewalTimer?.Dispose();
         _sasl.Dispose();
     }
+
+    // Without a truststore, a node trusts the system's CAs, from which anybody can get a certificate.
+    private static void RequireTruststore(ListenerTls tls) => tls.Config.Require(
+        tls.Config.UsesSasl || tls.Stores.Trusted is not null, "ssl.client.auth",
+        "without a truststore, a certificate of any public CA could log in. Set ssl.truststore.location to a file "
+        + "with the CAs of your clients");
 
     private string? PrincipalOf(ListenerConfig login, (string User, string Password)? password) => login switch
     {

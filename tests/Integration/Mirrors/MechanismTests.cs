@@ -17,7 +17,8 @@ public sealed class MechanismTests
     {
         await using SecureNode source = await SecureNode.StartAsync($"""
             sasl.enabled.mechanisms=PLAIN,SCRAM-SHA-512,OAUTHBEARER
-            listener.name.sasl_ssl.oauthbearer.sasl.jaas.config={Modules}oauthbearer.OAuthBearerLoginModule required;
+            listener.name.sasl_ssl.oauthbearer.sasl.jaas.config={Modules}oauthbearer.OAuthBearerLoginModule required \
+              unsecuredLoginStringClaim_sub=admin;
             listener.name.ssl.ssl.client.auth=required
             allow.everyone.if.no.acl.found=true
             """);

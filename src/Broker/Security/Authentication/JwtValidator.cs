@@ -8,8 +8,8 @@ using Microsoft.IdentityModel.JsonWebTokens;
 
 namespace KRaftSharp.Broker.Security.Authentication;
 
-/// <summary>Validates bearer tokens: signed ones with a JWKS (KIP-768), or without a JWKS the unsigned ones that Kafka
-/// accepts by default. Thread-safe.</summary>
+/// <summary>Validates bearer tokens: signed ones with a JWKS (KIP-768), or without a JWKS the unsigned ones of a test
+/// setup. Thread-safe.</summary>
 internal sealed class JwtValidator
 {
     public const string Audience = "sasl.oauthbearer.expected.audience";

@@ -14,6 +14,8 @@ internal sealed partial class SaslMechanisms(
 {
     private const string ValidatorClass = "sasl.server.callback.handler.class";
     private const string LoginClass = "sasl.login.callback.handler.class";
+    private const string UnsignedValidator =
+        "org.apache.kafka.common.security.oauthbearer.internals.unsecured.OAuthBearerUnsecuredValidatorCallbackHandler";
 
     private readonly List<JwksCache> _keySets = [];
     private string? _keyTab;
@@ -118,7 +120,7 @@ internal sealed partial class SaslMechanisms(
     private static bool IsUnsigned(ListenerConfig config) => KeyThatNeedsSignatures(config) is null;
 
     /// <summary>Returns the full name of the config that rules out unsigned tokens, or null. Any config that points to
-    /// a real identity provider rules them out, even a JWKS URL under a misspelled prefix.</summary>
+    /// a real identity provider rules them out, even a JWKS URL under a misspelled name.</summary>
     private static string? KeyThatNeedsSignatures(ListenerConfig config)
     {
         if (config.GetString(ValidatorClass) is { } handler)
@@ -133,17 +135,26 @@ internal sealed partial class SaslMechanisms(
 
         return config.GetList(JwtValidator.Audience).Count > 0
             ? config.NameOf(JwtValidator.Audience)
-            : config.Node.Properties.Keys.FirstOrDefault(key => ReasonIfMisplaced(config, key) is not null);
+            : config.Node.Properties.Keys.FirstOrDefault(key => ReasonIfMisplaced(config, key) is not null)
+                ?? config.Node.UnknownKeys.FirstOrDefault(
+                    key => key.Contains("jwk", StringComparison.OrdinalIgnoreCase));
     }
 
     private static string? ReasonIfMisplaced(ListenerConfig config, string key) =>
-        key.EndsWith(JwksCache.UrlKey, StringComparison.Ordinal)
+        key.Contains("jwk", StringComparison.OrdinalIgnoreCase)
             ? IgnoredKeys.ReasonFor(config.Node, key) ?? SecurityConfigRules.ReasonFor(config.Node, key)
             : null;
 
+    // Only for a config that does not need signatures, whose validator can only be the one for unsigned tokens. Kafka's
+    // own example for such tokens has no validator, but the JAAS option unsecuredLoginStringClaim_sub.
+    private static bool AsksForUnsigned(ListenerConfig config, JaasEntry entry) =>
+        config.GetString(ValidatorClass) is not null
+        || entry.Options.Keys.Any(option => option.StartsWith("unsecured", StringComparison.Ordinal));
+
     private JwksCache? KeySetOf(ListenerConfig config, JaasEntry entry)
     {
-        if (KeyThatNeedsSignatures(config) is not { } cause)
+        string? cause = KeyThatNeedsSignatures(config);
+        if (cause is null && AsksForUnsigned(config, entry))
         {
             LogUnsigned(logger, config.Name);
             return null;
@@ -151,10 +162,12 @@ internal sealed partial class SaslMechanisms(
 
         if (config.GetString(JwksCache.UrlKey) is null)
         {
-            string misplaced = ReasonIfMisplaced(config, cause) is { } reason ? $" and has no effect: {reason}" : "";
+            string sign = cause is null ? "" : $", although {cause} asks for signed tokens";
+            string misplaced = ReasonIfMisplaced(config, cause ?? "") is { } reason ? $" ({reason})" : "";
             throw new SecurityConfigException(
-                $"the listener has no JWKS, but {cause} asks for signed tokens{misplaced}. Set {JwksCache.UrlKey}, or "
-                + $"remove {cause} to accept unsigned tokens in a test");
+                $"the listener has no JWKS to check tokens against{sign}{misplaced}. Set {JwksCache.UrlKey}. To let "
+                + "every client log in as any user with an unsigned token, as in a test, set "
+                + $"{config.MechanismPrefix}{ValidatorClass}={UnsignedValidator}");
         }
 
         _keySets.Add(new JwksCache(config, ForProvider(config, entry, JwksCache.UrlKey), time, conditions));

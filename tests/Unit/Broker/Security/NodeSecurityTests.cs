@@ -22,6 +22,9 @@ public sealed class NodeSecurityTests
     private const string OAuth = Sasl + "sasl.enabled.mechanisms=OAUTHBEARER~listener.name.s.oauthbearer.sasl.jaas."
         + "config=org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required;~";
 
+    private const string Unsigned = OAuth + "listener.name.s.oauthbearer.sasl.jaas.config="
+        + $"{Handlers}LoginModule required unsecuredLoginStringClaim_sub=a;~";
+
     [Theory]
     [InlineData(Tls, "no keystore")]
     [InlineData(Tls + "ssl.keystore.location=/no/such.jks", "ssl.keystore.location")]
@@ -40,7 +43,10 @@ public sealed class NodeSecurityTests
     [InlineData(Jaas + Module + ";~inter.broker.listener.name=S~sasl.mechanism.inter.broker.protocol=PLAIN",
         "username")]
     [InlineData(OAuth + "sasl.oauthbearer.jwks.endpoint.url=file:/keys", "expected.audience")]
-    [InlineData(OAuth + "inter.broker.listener.name=S~sasl.mechanism.inter.broker.protocol=OAUTHBEARER"
+    [InlineData(OAuth, "no JWKS to check tokens against. Set sasl.oauthbearer.jwks.endpoint.url.")]
+    [InlineData(Jaas + Module + ";~super.users=User:a", "super.users is set, but without an authorizer")]
+    [InlineData(Jaas + Module + ";~allow.everyone.if.no.acl.found=false", "or remove allow.everyone.if.no.acl.found")]
+    [InlineData(Unsigned + "inter.broker.listener.name=S~sasl.mechanism.inter.broker.protocol=OAUTHBEARER"
         + $"~sasl.login.callback.handler.class={Handlers}LoginCallbackHandler", "sasl.login.callback.handler.class")]
     [InlineData(Tls + "ssl.truststore.password=secret", "ssl.truststore.location is not set")]
     [InlineData(Tls + "ssl.keystore.key=secret~ssl.keystore.type=JKS", "needs PEM")]
@@ -56,10 +62,31 @@ public sealed class NodeSecurityTests
     [InlineData("sasl.oauthbearer.expected.issuer", "idp")]
     [InlineData("listener.name.s.oauthbearer.sasl.oauthbearer.expected.audience", "kafka")]
     [InlineData("listener.name.S.sasl.oauthbearer.jwks.endpoint.url", "file:/keys")]
+    [InlineData("sasl.oauthbearer.jwks.url", "file:/keys")]
+    [InlineData("listener.name.s.oauthbearer.jwks.url", "file:/keys")]
     [InlineData("sasl.server.callback.handler.class", Handlers + "ValidatorCallbackHandler")]
     public void Start_SignedTokensWithoutAJwks_NamesCauseAndRemedies(string key, string value) => Assert.Contains(
-        $"Set sasl.oauthbearer.jwks.endpoint.url, or remove {key} ",
-        Assert.Throws<NodeConfigException>(() => Create($"{OAuth}{key}={value}")).Message);
+        $"although {key} asks for signed tokens",
+        Assert.Throws<NodeConfigException>(() => Create($"{Unsigned}{key}={value}")).Message);
+
+    [Fact]
+    public void Start_UnsignedTokensAskedForByName_AreAccepted()
+    {
+        string remedy = Assert.Throws<NodeConfigException>(() => Create(OAuth)).Message.Split(' ')[^1];
+
+        using NodeSecurity byClass = Create(OAuth + remedy);
+        using NodeSecurity byOption = Create(Unsigned);
+
+        Assert.True(byClass.Of("S")!.AcceptsUnsignedTokens);
+        Assert.True(byOption.Of("S")!.AcceptsUnsignedTokens);
+    }
+
+    [Theory]
+    [InlineData("super.users=")]
+    [InlineData("super.users=User:a~authorizer.class.name=")]
+    [InlineData("super.users=User:a~allow.everyone.if.no.acl.found=true")]
+    public void Parse_LoginsThatAreMeantToHaveNoAcls_AreAccepted(string changes) =>
+        Assert.Null(TestConfigs.Error(Sasl + changes));
 
     [Theory]
     [InlineData("sasl.jaas.config=x", "write listener.name.<listener>.<mechanism>.sasl.jaas.config")]

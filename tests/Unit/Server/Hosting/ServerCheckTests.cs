@@ -58,6 +58,12 @@ public sealed class ServerCheckTests
         Assert.Contains("https needs", ErrorOf($"{https}~{key}=admin.pem"));
     }
 
+    [Theory]
+    [InlineData("required")]
+    [InlineData("requested")]
+    public void Run_ClientCertificatesWithoutATruststore_Fails(string policy) => Assert.Contains(
+        "any public CA could log in", ErrorOf($"{Tls}~-ssl.truststore.certificates~ssl.client.auth={policy}"));
+
     [Fact]
     public void Run_KeyOfAnotherCertificate_Fails() =>
         Assert.Contains("no certificate matches", ErrorOf($"{Tls}~ssl.keystore.key={Authority.Value.KeyPem}"));

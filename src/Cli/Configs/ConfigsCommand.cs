@@ -6,6 +6,8 @@ using KRaftSharp.Client.Admin;
 using KRaftSharp.Operations;
 using KRaftSharp.Operations.Effects;
 using ConfigSource = KRaftSharp.Quorum.Configs.ConfigSource;
+using MetadataResourceType = KRaftSharp.Quorum.Metadata.ConfigResourceType;
+using Secrets = KRaftSharp.Quorum.Configs.Secrets;
 
 namespace KRaftSharp.Cli.Configs;
 
@@ -118,12 +120,13 @@ internal static class ConfigsCommand
 
             foreach (ConfigChange change in changes)
             {
+                string? value = Secrets.Shown((MetadataResourceType)resource.Type, change.Name, change.Value);
                 string what = change.Operation == ConfigOperation.Delete
                     ? $"{change.Name} reset to its default"
-                    : $"{change.Name} {change.Operation.ToString().ToLowerInvariant()} {change.Value}";
+                    : $"{change.Name} {change.Operation.ToString().ToLowerInvariant()} {value}";
                 log.AddFor(
                     change.Name, Outcome.Ok, checkOnly ? $"{what}: allowed" : what, ("key", change.Name),
-                    ("value", change.Value), ("operation", change.Operation.ToString().ToLowerInvariant()),
+                    ("value", value), ("operation", change.Operation.ToString().ToLowerInvariant()),
                     ("altered", !checkOnly));
             }
 

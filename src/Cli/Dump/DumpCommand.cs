@@ -14,14 +14,19 @@ internal static class DumpCommand
         {
             Description = "Print the records of each batch (always on for the metadata log)",
         };
-        Command command = new("dump", "Print the files of a node as lines of JSON") { files, deep };
+        Option<bool> secrets = new("--show-secrets")
+        {
+            Description = "Print the passwords and SCRAM keys in the metadata log, and the bytes of invalid records",
+        };
+        Command command = new("dump", "Print the files of a node as lines of JSON") { files, deep, secrets };
         return command.Run(options, (context, cancellation) => Task.FromResult(Run(
-            context, context.Required(files), context.Value(deep), cancellation)));
+            context, context.Required(files), context.Value(deep), context.Value(secrets), cancellation)));
     }
 
-    private static int Run(ToolContext context, string[] paths, bool deep, CancellationToken cancellation)
+    private static int Run(
+        ToolContext context, string[] paths, bool deep, bool showsSecrets, CancellationToken cancellation)
     {
-        using DumpOutput output = new(context.Configuration);
+        using DumpOutput output = new(context.Configuration) { ShowsSecrets = showsSecrets };
         bool isValid = true;
         foreach (string path in paths.SelectMany(FilesOf))
         {

@@ -12,6 +12,9 @@ internal sealed class DumpOutput(ToolConfiguration target) : IDisposable
     private readonly PooledBytes _buffer = new(2 * FlushBytes);
     private readonly Utf8JsonWriter _json = new(Stream.Null, JsonText.OneLine);
 
+    /// <summary>True to print the passwords and the SCRAM keys in metadata records.</summary>
+    public bool ShowsSecrets { get; init; }
+
     public Utf8JsonWriter Begin()
     {
         _json.Reset(_buffer);

@@ -3,14 +3,14 @@ using System.Text.Json;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Records;
-using KRaftSharp.Quorum.Metadata;
+using KRaftSharp.Quorum.Configs;
 
 namespace KRaftSharp.Cli.Dump;
 
 /// <summary>Writes a metadata or control record as JSON.</summary>
 internal static class RecordContents
 {
-    public static void WriteMetadata(Utf8JsonWriter json, in RecordView record)
+    public static void WriteMetadata(Utf8JsonWriter json, in RecordView record, bool showsSecrets)
     {
         if (MetadataRecordCodec.TryRead(
             record.Value.ToArray(), out IMetadataRecord? decoded, out short version, out WireError error))
@@ -18,20 +18,17 @@ internal static class RecordContents
             json.WriteString("type", decoded!.GetType().Name);
             json.WriteNumber("version", version);
             json.WritePropertyName("data");
-            WithoutLogin(decoded).WriteJson(json, version);
+            (showsSecrets ? decoded : Secrets.Without(decoded)).WriteJson(json, version);
         }
         else
         {
             json.WriteString("error", $"invalid metadata record: {error.Fault} at byte {error.Position}");
-            json.WriteBase64String("valueBase64", record.Value);
+            if (showsSecrets)
+            {
+                json.WriteBase64String("valueBase64", record.Value);
+            }
         }
     }
-
-    /// <summary>Hides the login of a mirror, because people pass dumps on.</summary>
-    public static IMetadataRecord WithoutLogin(IMetadataRecord record) =>
-        record is ConfigRecord { Value: not null } config && MirrorKeys.IsLogin(config.Name)
-            ? MirrorKeys.Record(config.Name, "[hidden]")
-            : record;
 
     public static void WriteControl(Utf8JsonWriter json, in RecordView record)
     {

@@ -77,7 +77,7 @@ internal static class SegmentDump
             }
             else if (isMetadata)
             {
-                RecordContents.WriteMetadata(json, records.Current);
+                RecordContents.WriteMetadata(json, records.Current, output.ShowsSecrets);
             }
             else
             {

@@ -11,7 +11,6 @@ namespace KRaftSharp.Broker.Watching.Changes;
 /// values, for the <see cref="ChangeWatch"/>.</summary>
 internal static class ConfigChanges
 {
-    private const string Hidden = "[hidden]";
     private const string Default = "the default";
     private const sbyte Set = 0;
     private const sbyte Delete = 1;
@@ -97,27 +96,13 @@ internal static class ConfigChanges
         return about with { ShowsConfigs = true };
     }
 
-    private static ConfigKey? Find(ConfigResource resource, string name) => resource.Type switch
-    {
-        ConfigResourceType.Topic when TopicConfigs.All.TryGet(name, out ConfigKey? key) => key,
-        ConfigResourceType.Group when GroupConfigs.All.TryGet(name, out ConfigKey? key) => key,
-        ConfigResourceType.Broker => BrokerConfigs.FindDynamic(name) ?? BrokerConfigs.Find(name),
-        _ => null,
-    };
-
-    // The value of an unknown key is hidden too, because the key can be the misspelled name of a password.
-    private static string? Shown(ConfigResource resource, string name, string? value)
-    {
-        bool isPlain = Find(resource, name) is { IsSensitive: false }
-            || resource.Type is ConfigResourceType.BrokerLogger or ConfigResourceType.ClientMetrics;
-        return value switch
+    private static string? Shown(ConfigResource resource, string name, string? value) =>
+        Secrets.Shown(resource.Type, name, value) switch
         {
             null => null,
-            _ when !isPlain => Hidden,
             "" => "''",
-            _ => EventLog.Cut(value),
+            var shown => EventLog.Cut(shown),
         };
-    }
 
     private sealed record Edit(ConfigResource Resource, MetadataImage Image)
     {
@@ -137,7 +122,7 @@ internal static class ConfigChanges
             {
                 // A node's log levels are not in the metadata, so the event cannot name the old level.
                 Set or Delete when Resource.Type == ConfigResourceType.BrokerLogger => $" to {to}",
-                Set when to == Hidden && Find(Resource, name) is null => "",
+                Set when to == Secrets.Hidden && Secrets.Find(Resource.Type, name) is null => "",
                 Set or Delete => $" from {from} to {to}",
                 _ => $" from {from} by {(operation == Append ? "adding" : "removing")} {to}",
             };

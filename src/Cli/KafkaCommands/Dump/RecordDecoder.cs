@@ -13,16 +13,6 @@ internal sealed class RecordDecoder(KafkaArguments args)
 {
     private const string DefaultClass = "org.apache.kafka.tools.api.StringDecoder";
 
-    // If the command line has several of these options, the first one in this list is used.
-    private static readonly (string Option, Func<RecordView, string> Decode)[] Decoders =
-    [
-        ("offsets-decoder", record => Coordinator(CoordinatorKind.Group, record)),
-        ("transaction-log-decoder", record => Coordinator(CoordinatorKind.Transaction, record)),
-        ("share-group-state-decoder", record => Coordinator(CoordinatorKind.Share, record)),
-        ("cluster-metadata-decoder", record => Metadata(MessageFactory.NewMetadataRecord, record)),
-        ("remote-log-metadata-decoder", record => Metadata(MessageFactory.NewRemoteLogRecord, record)),
-    ];
-
     private readonly Func<ReadOnlySpan<byte>, string> _key =
         JavaDecoders.Find(args["key-decoder-class"] ?? DefaultClass);
 
@@ -35,7 +25,7 @@ internal sealed class RecordDecoder(KafkaArguments args)
         args.Has("print-data-log") || args.Given.Exists(one => one.Name.Contains("decoder", StringComparison.Ordinal));
 
     private readonly Func<RecordView, string>? _internal =
-        Array.Find(Decoders, decoder => args.Has(decoder.Option)).Decode;
+        Array.Find(Decoders(args.Has("show-secrets")), decoder => args.Has(decoder.Option)).Decode;
 
     public bool IsEnabled => _printsData || args.Has("deep-iteration");
 
@@ -63,6 +53,16 @@ internal sealed class RecordDecoder(KafkaArguments args)
 
         return line == "" ? "" : $"|{line}";
     }
+
+    // If the command line has several of these options, the first one in this list is used.
+    private static (string Option, Func<RecordView, string> Decode)[] Decoders(bool showsSecrets) =>
+    [
+        ("offsets-decoder", record => Coordinator(CoordinatorKind.Group, record)),
+        ("transaction-log-decoder", record => Coordinator(CoordinatorKind.Transaction, record)),
+        ("share-group-state-decoder", record => Coordinator(CoordinatorKind.Share, record)),
+        ("cluster-metadata-decoder", record => Metadata(MessageFactory.NewMetadataRecord, record, showsSecrets)),
+        ("remote-log-metadata-decoder", record => Metadata(MessageFactory.NewRemoteLogRecord, record, showsSecrets)),
+    ];
 
     private string Plain(RecordView record) =>
         (record.HasKey ? $" key: {_key(record.Key)}" : "")
@@ -146,12 +146,12 @@ internal sealed class RecordDecoder(KafkaArguments args)
         ? Regex.Replace(KafkaJson.Of(data, version), "(?<=,\"value\":)[^,]+", JavaNumbers.Write(quota.Value))
         : KafkaJson.Of(data, version);
 
-    private static string Metadata(Func<short, IMetadataRecord?> create, RecordView record)
+    private static string Metadata(Func<short, IMetadataRecord?> create, RecordView record, bool showsSecrets)
     {
         if (MetadataRecordCodec.TryRead(record.Value.ToArray(), create, out var data, out short version, out var error))
         {
             return $" payload: {{\"type\":\"{KafkaText.Constant(data!.GetType().Name)}\",\"version\":{version},"
-                + $"\"data\":{WithJavaNumbers(RecordContents.WithoutLogin(data), version)}}}";
+                + $"\"data\":{WithJavaNumbers(showsSecrets ? data : Secrets.Without(data), version)}}}";
         }
 
         string cause = record.Value is [not 1 and < 128 and var frame, ..]

@@ -42,7 +42,7 @@ internal readonly record struct MetadataEntry(long Offset, int Epoch, long Times
         using MemoryStream bytes = new();
         using (Utf8JsonWriter json = new(bytes))
         {
-            WithoutSecrets().WriteJson(json, Record.HighestVersion);
+            Secrets.Without(Record).WriteJson(json, Record.HighestVersion);
         }
 
         using JsonDocument document = JsonDocument.Parse(bytes.ToArray());
@@ -61,24 +61,4 @@ internal readonly record struct MetadataEntry(long Offset, int Epoch, long Times
         topics.TryGet(id, out TopicImage? topic)
             ? caller.MayDescribeTopic(topic.Name)
             : caller.Allows(AclOperation.ClusterAction);
-
-    // As in DescribeConfigs, the value of an unknown key counts as a secret.
-    private IMetadataRecord WithoutSecrets() => Record switch
-    {
-        UserScramCredentialRecord user => new UserScramCredentialRecord
-        {
-            Name = user.Name,
-            Mechanism = user.Mechanism,
-            Iterations = user.Iterations,
-        },
-        ConfigRecord { ResourceType: (sbyte)ConfigResourceType.Broker, Value: not null } config
-            when !BrokerConfigs.Dynamic.TryGet(config.Name, out ConfigKey? key) || key.IsSensitive => new ConfigRecord
-            {
-                ResourceType = config.ResourceType,
-                ResourceName = config.ResourceName,
-                Name = config.Name,
-                Value = "[hidden]",
-            },
-        _ => Record,
-    };
 }

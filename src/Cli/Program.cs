@@ -3,13 +3,23 @@ using KRaftSharp.Cli.KafkaCommands;
 using KRaftSharp.Cli.Output;
 using KRaftSharp.Client.Configuration;
 using KRaftSharp.CloudStores;
+using KRaftSharp.Server.Hosting;
 
 WindowsConsole.Prepare();
 IamLogin.Signer = static region => new MskTokens(new(), region).SignAsync;
 ToolConfiguration invocation = ToolConfiguration.OfProcess();
-if (KafkaTools.Resolve(ProgramName.Read(), args) is { } kafka)
+(string Name, string[] Arguments)? kafka = KafkaTools.Resolve(ProgramName.Read(), args);
+
+// These commands write a node's files. Others also write files that are meant for other users, such as metrics.
+if ((kafka?.Name ?? args.FirstOrDefault())
+    is "server" or "storage" or "dev" or "kafka-server-start" or "kafka-storage" or "kafka-run-class")
 {
-    return await KafkaTools.RunProcessAsync(kafka.Name, kafka.Arguments, invocation);
+    FileRights.HideNewFilesFrom(FileRights.OfOthers);
+}
+
+if (kafka is var (name, arguments))
+{
+    return await KafkaTools.RunProcessAsync(name, arguments, invocation);
 }
 
 // The server needs time to transfer leadership and close its logs.

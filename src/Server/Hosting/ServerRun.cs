@@ -62,6 +62,7 @@ public static class ServerRun
             {
                 UsesBothLoopbacks = usesBothLoopbacks,
             };
+            HideExistingFiles(logger, config);
             Task start = server.StartAsync();
             if (await Task.WhenAny(start, stop.Received) == start)
             {
@@ -109,6 +110,18 @@ public static class ServerRun
         foreach (string warning in DevFaults.IsOfLocalCluster(configFile) ? [] : MemoryVolumes.Warnings(config))
         {
             HostingLogMessages.ConfigWarning(logger, warning);
+        }
+    }
+
+    private static void HideExistingFiles(ILogger logger, NodeConfig config)
+    {
+        foreach (string directory in config.LogDirectories.Union([config.MetadataDirectory]))
+        {
+            if (FileRights.HideExisting(directory) is { } cause)
+            {
+                HostingLogMessages.ConfigWarning(logger, $"other users may be able to read the data in {directory}: "
+                    + $"{cause} Run 'chmod -R o= {directory}' as the owner of the files");
+            }
         }
     }
 

@@ -1,6 +1,7 @@
 using KRaftSharp.Client.Configuration;
 using KRaftSharp.Log.Storage;
 using KRaftSharp.Server.Faults;
+using KRaftSharp.Server.Hosting;
 
 namespace KRaftSharp.Cli.Dev;
 
@@ -44,12 +45,17 @@ internal sealed class ClusterFolder(string given)
     public NodeFiles FindNode(string id) => Array.Find(ListNodes(), node => node.Id == NodeFiles.ParseNumber(id))
         ?? throw new DevException($"there is no node {id} in {FullPath}");
 
+    /// <exception cref="DevException">A config cannot name this folder.</exception>
+    public void RequireUsablePath() => DevException.ThrowIf(
+        ConfigPath.AsSpan().ContainsAny(",\\\r\n"),
+        $"log.dirs cannot name {FullPath}: choose a directory without commas and backslashes with --data");
+
     /// <summary>Keeps the new files of a secure cluster private: configs and the metadata log hold secrets.</summary>
     public void HideSecrets()
     {
-        if (Secure.IsSet && !OperatingSystem.IsWindows())
+        if (Secure.IsSet)
         {
-            UnixFiles.KeepNewFilesPrivate();
+            FileRights.HideNewFilesFrom(FileRights.OfGroup | FileRights.OfOthers);
         }
     }
 

@@ -9,6 +9,7 @@ internal static class BrokerAdd
     public static async Task RunAsync(DevContext context, StartOptions start)
     {
         ClusterFolder folder = context.Folder;
+        FolderMove.Follow(folder);
         NodeFiles[] brokers = Array.FindAll(folder.ListNodes(), node => node.Id <= NodeFiles.MaxBrokerId);
         DevException.ThrowIf(brokers.Length == 0, $"no cluster in {folder.FullPath}: run '{context.Command} up' first");
         ClusterPlan plan = PlanOptions.Load(folder)?.ToPlan() ?? throw new DevException(

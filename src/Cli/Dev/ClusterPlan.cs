@@ -61,7 +61,7 @@ internal sealed record ClusterPlan(int Nodes, int PortBase, int ControllerBase, 
             (true, false) => ("controller", controller),
         };
         string voters = string.Join(',', Numbers.Select(one => $"{ControllerId(one)}@{At(one, ControllerBase)}"));
-        string config = $"""
+        string config = FolderMove.Header(folder) + $"""
             process.roles={roles}
             node.id={id}
             controller.quorum.voters={voters}

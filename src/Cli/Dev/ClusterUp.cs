@@ -16,6 +16,7 @@ internal sealed class ClusterUp(DevContext context, UpOptions options)
 
     public async Task RunAsync()
     {
+        FolderMove.Follow(_folder);
         bool isNew = options.IsFresh || _folder.ListNodes().Length == 0;
         if (isNew)
         {
@@ -61,9 +62,7 @@ internal sealed class ClusterUp(DevContext context, UpOptions options)
     private async Task PrepareNewAsync()
     {
         _plan.Validate();
-        DevException.ThrowIf(
-            _folder.ConfigPath.AsSpan().ContainsAny(",\\\r\n"),
-            $"log.dirs cannot name {_folder.FullPath}: choose a directory without commas and backslashes with --data");
+        _folder.RequireUsablePath();
         if (options.IsFresh)
         {
             await new NodeStopper(context).DownAsync();

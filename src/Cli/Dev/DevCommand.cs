@@ -69,6 +69,7 @@ internal sealed class DevCommand
             return;
         }
 
+        FolderMove.Follow(context.Folder);
         new ClusterFaults(context).Remind(); // a node that is cut off cannot start
         NodeStarter starter = new(context, _options.ReadStart(arguments));
         await starter.RequireFreePortsAsync([node]);

@@ -181,6 +181,7 @@ public sealed class DevCommandTests : IDisposable
 
         Assert.Equal(
             $"""
+            # The paths in this file follow a move of the cluster's directory, which is {folder.ConfigPath}
             process.roles=broker,controller
             node.id=1
             controller.quorum.voters=1@127.0.0.1:19093,2@127.0.0.1:29093,3@127.0.0.1:39093

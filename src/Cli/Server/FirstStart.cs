@@ -19,9 +19,8 @@ internal static class FirstStart
 
     /// <summary>Formats the directories if none of them is formatted. Returns their cluster id.</summary>
     /// <param name="clusterId">The value of CLUSTER_ID, or null.</param>
-    /// <param name="beforeFormat">Can refuse with an exception.</param>
-    /// <exception cref="NodeConfigException">The directories belong to another cluster.</exception>
-    public static string FormatIfNew(IStorage storage, NodeSetup setup, string? clusterId, Action? beforeFormat = null)
+    /// <exception cref="NodeConfigException">The directories belong to another cluster, or would be lost.</exception>
+    public static string FormatIfNew(IStorage storage, NodeSetup setup, string? clusterId)
     {
         NodeConfig config = setup.Config;
         foreach (string directory in config.LogDirectories.Prepend(config.MetadataDirectory))
@@ -40,7 +39,7 @@ internal static class FirstStart
             return found.ClusterId;
         }
 
-        beforeFormat?.Invoke();
+        NewDataCheck.Run(storage, config);
         if (setup is { FormatsItself: true, InitialControllers: null, Config: { IsController: true, Voters.Count: 0 } })
         {
             throw new NodeConfigException("A new controller must know the first voters. Set KAFKA_INITIAL_CONTROLLERS "

@@ -58,15 +58,6 @@ internal static class ServerCommand
     private static NodeSetup Complete(NodeInput input, bool hasFile, DirectoryInfo? data) =>
         input.Complete(hasFile ? null : data?.FullName ?? input.VolumeDirectory ?? Path.GetFullPath(DefaultData));
 
-    private static void CheckVolumes(NodeConfig config, List<string> warnings)
-    {
-        ImageVolumes volumes = new(new DiskStorage(), Environment.GetEnvironmentVariable(ImageVolumes.Variable));
-        if (volumes.Check(config, static () => [.. DriveInfo.GetDrives().Select(drive => drive.Name)]) is { } warning)
-        {
-            warnings.Add(warning);
-        }
-    }
-
     private static int Check(ParseResult arguments, ServerConfigOptions source, DirectoryInfo? data, bool onlyValues)
     {
         EarlyOutput output = new(arguments.InvocationConfiguration.Error, TimeProvider.System);
@@ -82,6 +73,7 @@ internal static class ServerCommand
             else
             {
                 ServerCheck.Run(setup.Config, output.Warn);
+                NewDataCheck.Run(new DiskStorage(), setup.Config);
             }
 
             foreach (string key in setup.Config.UnknownKeys)
@@ -129,8 +121,7 @@ internal static class ServerCommand
             if (setup.FormatsItself
                 ?? (!hasFile || clusterId is not null || (formatSingleNode && FirstStart.IsSingleNode(config))))
             {
-                clusterId = FirstStart.FormatIfNew(
-                    new DiskStorage(), setup, clusterId, () => CheckVolumes(setup.Config, warnings));
+                clusterId = FirstStart.FormatIfNew(new DiskStorage(), setup, clusterId);
             }
 
             if (setup.NewClusterId is { } unused && unused != clusterId)

@@ -109,6 +109,7 @@ internal static class StorageFormatCommand
             throw new NodeConfigException($"{formatted} is already formatted; --ignore-formatted skips it");
         }
 
+        NewDataCheck.Run(storage, config);
         foreach (string directory in StorageFormatter.Format(storage, config, setup.Complete(format())))
         {
             Console.WriteLine($"Formatted {directory} for node {config.NodeId} of cluster {clusterId}");

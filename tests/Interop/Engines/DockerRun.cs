@@ -40,8 +40,8 @@ internal static class DockerRun
         ("a folder that cannot be written, or that a volume covers, names its remedy", """
             refuses 'chown -R 1000' -e KAFKA_LOG_DIRS=/usr/data $image
             refuses 'Mount a writable volume' -v $name:/var/lib/kafka/data:ro $image
-            create -v $name:/var/lib/kafka -e KAFKA_LOG_DIRS=/var/lib/kafka/data $image; start
-            d logs $name 2>&1 | has 'anonymous volume'; remove
+            refuses 'not in your volume' -v $name:/var/lib/kafka -e KAFKA_LOG_DIRS=/var/lib/kafka/data $image
+            refuses 'not in your volume' -v $name:/var/lib/kafka/data -e KAFKA_LOG_DIRS=/tmp/kafka-logs $image; remove
             """),
         ("a recreated service of the previous release keeps its anonymous volume", """
             up() {

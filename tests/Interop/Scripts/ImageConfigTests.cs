@@ -115,19 +115,29 @@ public sealed class ImageConfigTests : IDisposable
     public async Task Configure_NoLogDirs_TakesTheDataOrTheMount(
         string mounts, string? data, string expected, bool warns = false)
     {
-        Directory.CreateDirectory($"{_folder}/proc/self");
-        File.WriteAllLines($"{_folder}/proc/self/mountinfo",
-        [
-            "1 0 0:1 / / rw - overlay overlay rw",
-            $"2 1 8:1 /var/lib/docker/volumes/{new string('a', 64)}/_data {Own} rw - ext4 /dev/sda rw",
-            .. mounts.Split(' ', StringSplitOptions.RemoveEmptyEntries)
-                .Select(one => $"3 1 8:1 /mine {one.Replace(":", " rw - ")} /dev/sda rw"),
-        ]);
+        WriteMounts(mounts);
         File.WriteAllText($"{Directory.CreateDirectory(_folder + data).FullName}/meta.properties", "");
 
         string text = await ConfigureAsync("KAFKA_PROCESS_ROLES=broker");
 
         Assert.Equal((_folder + expected, warns), (PropertyText.Parse(text)["log.dirs"], text.Contains("anonymous")));
+    }
+
+    [Theory]
+    [InlineData("", "KAFKA_LOG_DIRS=/a", "|")]
+    [InlineData($"{Own}:ext4", "KAFKA_LOG_DIRS=/a", $"ROOT{Own}:|")]
+    [InlineData("/var/lib/kafka:ext4", "KAFKA_NODE_ID=1", "ROOT/var/lib/kafka/log:|yes")]
+    public async Task Configure_Mounts_TellsTheServerOnlyThoseOfTheUser(string mounts, string variable, string told)
+    {
+        const string Script = """
+            . packaging/image/configure; configure "$0"{,/mounted,,/out,}
+            echo "$(printenv KRAFTSHARP_MOUNTED_VOLUMES)|$(printenv KRAFTSHARP_DEFAULT_LOG_DIRS)"
+            """;
+        WriteMounts(mounts);
+
+        string output = await Shell.RunAsync("env", ["-i", variable, "/bin/bash", "-c", Script, _folder]);
+
+        Assert.Equal(told.Replace("ROOT", _folder), output.TrimEnd());
     }
 
     [Fact]
@@ -147,6 +157,19 @@ public sealed class ImageConfigTests : IDisposable
     [InlineData("deb")]
     public void ShippedConfig_Parsed_HasOnlyKnownKeys(string package) => Assert.Empty(NodeConfig.Parse(PropertyText
         .Parse(File.ReadAllText(Repository.PathOf("packaging", package, "server.properties")))).UnknownKeys);
+
+    /// <summary>Gives the container the image's anonymous volume, and the user's mounts as POINT:TYPE.</summary>
+    private void WriteMounts(string mounts)
+    {
+        Directory.CreateDirectory($"{_folder}/proc/self");
+        File.WriteAllLines($"{_folder}/proc/self/mountinfo",
+        [
+            "1 0 0:1 / / rw - overlay overlay rw",
+            $"2 1 8:1 /var/lib/docker/volumes/{new string('a', 64)}/_data {Own} rw - ext4 /dev/sda rw",
+            .. mounts.Split(' ', StringSplitOptions.RemoveEmptyEntries)
+                .Select(one => $"3 1 8:1 /mine {one.Replace(":", " rw - ")} /dev/sda rw"),
+        ]);
+    }
 
     /// <summary>Returns the file, or the error message.</summary>
     private Task<string> ConfigureAsync(params string[] variables) => Shell.RunAsync("env",

@@ -154,6 +154,7 @@ internal sealed class StorageTool : KafkaCommand
             KRaftVersion = levels.TryGetValue(KnownFeatures.KRaftVersion, out short level) ? level : null,
         };
         format.Check(config);
+        NewDataCheck.Run(_storage, config);
         if (clusterId.Length == 0 || clusterId != clusterId.Trim())
         {
             // Kafka accepts such an id, so this is only a warning. It mostly comes from an unset variable or a Windows

@@ -72,7 +72,7 @@ internal static class ConfigEffects
         if (!IsKnown(resource.Type, key))
         {
             string question = Question(resource.Type, key, value, []);
-            return IsOwn(key)
+            return IsOwn(key) || NearSettings.Of(key).Length > 0
                 ? Effect.Mistake($"The setting '{key}' is not known.{question}")
                 : Effect.Notice($"The setting '{key}' has no effect: it is not known to brokers.{question}");
         }

@@ -12,6 +12,9 @@ internal sealed class NodeInput(IConfigSources sources)
     /// <summary>The key in which the container image lists the defaults that it has applied or asks for.</summary>
     private const string ImageDefaults = "kraftsharp.image.defaults";
 
+    /// <summary>The variable that the container image sets if it has chosen <c>log.dirs</c>.</summary>
+    private const string ImageDirectory = "KRAFTSHARP_DEFAULT_LOG_DIRS";
+
     private const string BitnamiVolume = "/bitnami/kafka";
 
     private readonly Dictionary<string, string> _properties = new(StringComparer.Ordinal);
@@ -68,6 +71,8 @@ internal sealed class NodeInput(IConfigSources sources)
 
         bool hasQuorum = (given[GivenKeys.Voters] ?? given[GivenKeys.BootstrapServers]) is not null
             && !defaults.Contains("voters");
+        string[] written =
+            [.. given.Properties.Keys.Where(key => key != "log.dirs" || sources.Variable(ImageDirectory) is null)];
         if (defaultData is not null)
         {
             AddServerDefaults(given.Properties, defaultData);
@@ -93,6 +98,7 @@ internal sealed class NodeInput(IConfigSources sources)
         }
 
         NodeConfig config = NodeConfig.Parse(given.Properties, HostAddresses.CanonicalName);
+        MistypedSettings.Check(config, [.. given.Properties.Keys.Except(written)]);
         config.Readers = readers;
         return new NodeSetup(config)
         {

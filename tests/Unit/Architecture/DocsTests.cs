@@ -22,6 +22,7 @@ public sealed partial class DocsTests
         "AddKafka", "FlushFileBuffers", "WaitFor", "WithDataVolume", "WithKafkaUI",
         "SqlException", "GetBaseException", "metadata.recovery.strategy", "WebApplicationFactory", "CreateClient",
         "storage.size", "backup.restore", "backup.resources", "jobs.resources", "rack.names", "check.enabled",
+        "log.retention.hour", "external.loadBalancerSourceRanges",
     ];
 
     // These pages name things that are foreign, forbidden or removed.

@@ -8,7 +8,7 @@ namespace KRaftSharp.Tests.Unit.Server.Configuration;
 /// <param name="variables">NAME=VALUE without KAFKA_, separated by blanks. The last value of a name applies.</param>
 internal sealed class Container(string variables) : IConfigSources
 {
-    private readonly Dictionary<string, string> _variables = variables
+    public Dictionary<string, string> Variables { get; } = variables
         .Split([' ', '\n'], StringSplitOptions.RemoveEmptyEntries).Select(text => text.Split('=', 2))
         .GroupBy(pair => "KAFKA_" + pair[0]).ToDictionary(group => group.Key, group => group.Last()[1]);
 
@@ -18,13 +18,13 @@ internal sealed class Container(string variables) : IConfigSources
     public NodeSetup Load()
     {
         NodeInput input = new(this);
-        input.Add(EnvironmentProperties.Parse(_variables));
+        input.Add(EnvironmentProperties.Parse(Variables));
         return input.Complete(input.VolumeDirectory ?? "/data");
     }
 
     public string Error() => Assert.Throws<NodeConfigException>(Load).Message;
 
-    public string? Variable(string name) => _variables.GetValueOrDefault(name);
+    public string? Variable(string name) => Variables.GetValueOrDefault(name);
 
     public bool IsFile(string path) => Files.ContainsKey(path);
 

@@ -8,7 +8,8 @@ public sealed class EffectTests
     private static readonly NodeFacts Ci = new("User:ci", "10.0.0.1", ["User:root"], ["User:root"]);
 
     [Theory]
-    [InlineData("", "retention.ms=1", "Notice", "it is not known to brokers. Did you mean 'log.retention.ms'")]
+    [InlineData("", "retention.ms=1", "Mistake", "is not known. Did you mean 'log.retention.ms'")]
+    [InlineData("", "my.plugin.level=1", "Notice", "it is not known to brokers.")]
     [InlineData("", "kraftsharp.balance.enabled=true", "Mistake", "Did you mean 'kraftsharp.balance.enable'?")]
     [InlineData("", "kraftsharp.cluster.name=a", "Notice", "only from its config file")]
     [InlineData("", "num.io.threads=1", "Notice", "no effect: a reason")]

@@ -26,10 +26,12 @@ public sealed class PrivateDataTests
         Assert.False(IsOpen(Directory.GetFiles($"{data}/__cluster_metadata-0", "*.log")[0]));
         string foreign = $"{data}/notes.txt";
         await File.WriteAllTextAsync(foreign, "");
+        await File.WriteAllTextAsync($"{data}/cleaner-offset-checkpoint", "0\n0\n");
         string[] own =
         [
             $"{data}/__cluster_metadata-0", $"{data}/meta.properties", $"{data}/kraftsharp-metadata-flush-point",
-            Directory.CreateDirectory($"{data}/metadata_before_recovery_1").FullName, $"{data}/bootstrap.checkpoint",
+            Directory.CreateDirectory($"{data}/metadata_before_recovery_1").FullName,
+            $"{data}/cleaner-offset-checkpoint",
             Directory.CreateDirectory($"{data}/t-0.{new string('a', 32)}-stray").FullName,
         ];
         Array.ForEach([.. own, foreign, data], path => File.SetUnixFileMode(path, Open));
@@ -69,7 +71,8 @@ public sealed class PrivateDataTests
 
         async Task<string> RunAsync(string[] words)
         {
-            ToolRun result = await ToolCluster.RunAsync(words, cluster.BootstrapServers, "", null);
+            string bootstrap = words[0] == "dump" ? "" : cluster.BootstrapServers;
+            ToolRun result = await ToolCluster.RunAsync(words, bootstrap, "", null);
             return result.Output + result.Error;
         }
     }

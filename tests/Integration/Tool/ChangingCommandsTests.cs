@@ -60,7 +60,7 @@ public sealed class ChangingCommandsTests
         ("configs alter topic orders --delete retenion.ms", 0, "Did you mean 'retention.ms'?"),
         ("configs alter topic orders --set retenion.ms=1", 1, "Did you mean 'retention.ms'?"),
         ("configs alter topic orders --subtract cleanup.policy=delet", 0, "Did you mean 'delete'?"),
-        ("configs alter broker default --set retention.ms=30d", 0, "Did you mean 'log.retention.ms'?"),
+        ("configs alter broker default --set retention.ms=30d", 1, "Did you mean 'log.retention.ms'?"),
         ("configs alter broker default --set num.io.threads=9", 0, "no effect: work runs on the .NET thread pool"),
         ("configs alter broker default --set kraftsharp.balance.enabled=true", 1, "is not known"),
         ("configs alter broker-logger 1 --set rooot=DEBUG", 1, "did you mean 'root'"),

@@ -16,6 +16,10 @@ internal sealed class CloudStore : IObjectStore
     private const string SlowListHint =
         "; if only lists are slow and the bucket has versioning, let a lifecycle rule remove its delete markers";
 
+    // S3 documents that joining the parts of an upload can take several minutes. A shorter limit would end each attempt
+    // in the same way, so the object would never be stored.
+    private static readonly TimeSpan JoinTime = TimeSpan.FromMinutes(10);
+
     private readonly string _prefix;
     private readonly ICloudApi _api;
     private readonly PartWriter _parts;
@@ -32,13 +36,15 @@ internal sealed class CloudStore : IObjectStore
     /// because they can wait in a buffer or a proxy, where their progress is not visible.</summary>
     public TimeSpan RequestTimeout { get; init; } = TimeSpan.FromSeconds(20);
 
+    public TimeProvider Time { get; init; } = TimeProvider.System;
+
     public Task WriteAsync(string key, IObjectContent content, CancellationToken cancellation) => WriteOrFindAsync(
         key, content,
         async () =>
         {
             await _parts.WriteAsync(
                 _prefix + key, content, (bytes, send, token) => RequestAsync("write", key, bytes, send, token),
-                cancellation);
+                (bytes, send, token) => RequestAsync("write", key, bytes, send, token, JoinTime), cancellation);
             return true;
         },
         cancellation);
@@ -198,7 +204,8 @@ internal sealed class CloudStore : IObjectStore
     }
 
     private Task<bool> RequestAsync(
-        string action, string key, long bytes, Func<RequestLimit, Task> send, CancellationToken cancellation) =>
+        string action, string key, long bytes, Func<RequestLimit, Task> send, CancellationToken cancellation,
+        TimeSpan extraTime = default) =>
         RequestAsync(
             action, key, bytes,
             async limit =>
@@ -206,13 +213,14 @@ internal sealed class CloudStore : IObjectStore
                 await send(limit);
                 return true;
             },
-            cancellation);
+            cancellation, extraTime);
 
     private async Task<T> RequestAsync<T>(
-        string action, string key, long bytes, Func<RequestLimit, Task<T>> send, CancellationToken cancellation)
+        string action, string key, long bytes, Func<RequestLimit, Task<T>> send, CancellationToken cancellation,
+        TimeSpan extraTime = default)
     {
-        TimeSpan timeout = RequestTimeout + TimeSpan.FromMilliseconds(bytes / MinBytesPerMs);
-        using RequestLimit limit = new(timeout, TimeProvider.System, cancellation);
+        TimeSpan timeout = RequestTimeout + extraTime + TimeSpan.FromMilliseconds(bytes / MinBytesPerMs);
+        using RequestLimit limit = new(timeout, Time, cancellation);
         try
         {
             // The request starts in the thread pool, because an SDK reads files and hashes the body before its first

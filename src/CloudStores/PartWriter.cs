@@ -18,7 +18,9 @@ internal sealed class PartWriter(ICloudApi api, int partBytes)
     /// <summary>Sends one request with a time limit for its bytes, and translates its errors.</summary>
     public delegate Task Sender(long bytes, Func<RequestLimit, Task> request, CancellationToken cancellation);
 
-    public async Task WriteAsync(string key, IObjectContent content, Sender send, CancellationToken cancellation)
+    /// <param name="commit">Sends the request that joins the parts, which has a longer time limit.</param>
+    public async Task WriteAsync(
+        string key, IObjectContent content, Sender send, Sender commit, CancellationToken cancellation)
     {
         if (content.Length <= partBytes)
         {
@@ -35,7 +37,7 @@ internal sealed class PartWriter(ICloudApi api, int partBytes)
 
             // The commit sends no data, but its time limit grows with the object's size, because the server needs time
             // to join the parts.
-            await send(content.Length / 100, limit => api.CommitAsync(key, upload, parts, limit.Token), cancellation);
+            await commit(content.Length / 100, limit => api.CommitAsync(key, upload, parts, limit.Token), cancellation);
         }
         catch
         {

@@ -201,6 +201,31 @@ public sealed class CloudRulesTests
         await FailsAlwaysAsync(ObjectStoreError.Unavailable, store);
     }
 
+    [Theory]
+    [InlineData(9, true)]
+    [InlineData(11, false)]
+    public async Task Upload_StoreIsSlowToJoinThePartsOrSilent_WaitsTenMinutes(int minutes, bool succeeds)
+    {
+        LastTimer time = new();
+        using HttpMock mock = new((request, _) =>
+        {
+            if (request.Method != "POST" || request.Query.ContainsKey("uploads"))
+            {
+                return (200, "<InitiateMultipartUploadResult><UploadId>u</UploadId></InitiateMultipartUploadResult>");
+            }
+
+            time.Pass(TimeSpan.FromMinutes(minutes));
+            return succeeds ? (200, "<CompleteMultipartUploadResult/>") : null;
+        });
+        StoreAddress address = AddressOf(mock, S3) with { PartBytes = 16 };
+        using CloudStore store = new(address, new S3Api(address)) { Time = time };
+
+        Exception? error =
+            await Record.ExceptionAsync(() => store.WriteAsync("a", new BytesContent(Bytes(20)), default));
+
+        Assert.Equal(succeeds ? null : ObjectStoreError.Unavailable, ((ObjectStoreException?)error)?.Error);
+    }
+
     [Fact]
     public async Task Upload_OnASlowLink_EndsOnlyWhenNoBytesMove()
     {
@@ -226,5 +251,26 @@ public sealed class CloudRulesTests
     {
         Environment.SetEnvironmentVariable("AWS_EC2_METADATA_DISABLED", "true");
         return StoreAddress.Parse(url) with { Endpoint = mock.Url, Login = new() { KeyId = "id", Secret = "a2V5" } };
+    }
+
+    /// <summary>A clock on which time passes only for the newest timer, which is that of the running request.</summary>
+    private sealed class LastTimer : TimeProvider
+    {
+        private volatile Action<TimeSpan>? _pass;
+
+        public void Pass(TimeSpan time) => _pass!(time);
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+        {
+            ITimer timer = base.CreateTimer(callback, state, Timeout.InfiniteTimeSpan, period);
+            _pass = time =>
+            {
+                if (time >= dueTime)
+                {
+                    callback(state);
+                }
+            };
+            return timer;
+        }
     }
 }

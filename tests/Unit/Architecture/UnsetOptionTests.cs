@@ -46,6 +46,7 @@ public sealed class UnsetOptionTests
         ["RecordValidationOptions.MaxRewrittenBytes"] = Size,
         ["RaftOptions.MaxBatchBytes"] = Size,
         ["CloudStore.RequestTimeout"] = Wait,
+        ["CloudStore.Time"] = "lets a test reach a limit of minutes at once",
         ["RaftOptions.FetchMaxWaitMs"] = Wait,
         ["RegistryOptions.ReadLease"] = "spares unit tests a wait for each write; simulated nodes keep the lease",
         ["NodeEnvironment.FirstProducerEpoch"] = "reaches the last epoch without 32,000 transactions",

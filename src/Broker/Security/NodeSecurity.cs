@@ -165,6 +165,12 @@ internal sealed class NodeSecurity : IDisposable
             yield return warning;
         }
 
+        foreach (ListenerTls tls in _tls.Values.Where(one => one.Serves && one.Stores.ServerUsageFault is not null))
+        {
+            yield return $"Java clients and browsers cannot connect to listener {tls.Name}: "
+                + tls.Stores.ServerUsageFault;
+        }
+
         foreach (ListenerTls tls in _tls.Values.Where(one => one.Stores.KeyCount > 1))
         {
             yield return $"the keystore of listener {tls.Name} holds {tls.Stores.KeyCount} keys: the node serves with "

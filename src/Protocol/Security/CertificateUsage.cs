@@ -18,13 +18,19 @@ public static class CertificateUsage
 
     /// <summary>Returns the reason why a certificate is not for <see cref="Server"/> or <see cref="Client"/>, or
     /// null.</summary>
-    public static string? Check(X509Certificate2 certificate, string usage)
+    public static string? Check(X509Certificate2 certificate, string usage) =>
+        Check(certificate, usage, mustSign: usage == Client);
+
+    /// <summary>Works like <see cref="Check(X509Certificate2, string)"/>, for a certificate that we show to others. A
+    /// server signs with its key too (RFC 8446, 4.4.2.2). Java and Chrome enforce that, and OpenSSL does not.</summary>
+    public static string? CheckOwn(X509Certificate2 certificate, string usage) =>
+        Check(certificate, usage, mustSign: true);
+
+    private static string? Check(X509Certificate2 certificate, string usage, bool mustSign)
     {
         try
         {
-            // A client authenticates by signing with its key. So, as in Java, reject a certificate whose key usage
-            // excludes signatures.
-            if (usage == Client && certificate.Extensions.OfType<X509KeyUsageExtension>()
+            if (mustSign && certificate.Extensions.OfType<X509KeyUsageExtension>()
                 .Any(extension => !extension.KeyUsages.HasFlag(X509KeyUsageFlags.DigitalSignature)))
             {
                 return $"the certificate of {certificate.Owner()} lacks the usage digitalSignature; replace it";

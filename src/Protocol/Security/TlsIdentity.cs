@@ -15,7 +15,7 @@ public sealed record TlsIdentity(X509Certificate2 Certificate, X509Certificate2C
         IReadOnlyList<TlsIdentity> keys, string usage, X509Certificate2Collection? trusted = null) => keys.Count < 2
         ? keys
         : [
-            .. keys.OrderBy(key => CertificateUsage.Check(key.Certificate, usage) is not null)
+            .. keys.OrderBy(key => CertificateUsage.CheckOwn(key.Certificate, usage) is not null)
                 .ThenBy(key => CertificateUsage.CheckDates(key.Certificate) is not null)
                 .ThenBy(key =>
                     trusted is not null && CertificatePaths.Check(key.Certificate, key.Chain, trusted) is not null),

@@ -85,9 +85,9 @@ internal sealed class ListenerTls : IRenewedTls
 
     private bool IsBetweenNodes => Name == Config.Node.InterBrokerListener || Config.Node.IsControllerListener(Name);
 
-    // False if this node uses the listener only as a client, as a node that is only a broker uses the controller
-    // listener.
-    private bool Serves => Config.Node.Listeners.Any(one => one.Name == Config.Name);
+    /// <summary>False if this node uses the listener only as a client, as a node that is only a broker uses the
+    /// controller listener.</summary>
+    public bool Serves => Config.Node.Listeners.Any(one => one.Name == Config.Name);
 
     public TlsStores Prepare(IReadOnlyDictionary<string, string>? dynamic)
     {

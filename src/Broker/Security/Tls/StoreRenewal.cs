@@ -140,7 +140,7 @@ internal sealed partial class StoreRenewal(
             from check in listener.Judge(listener.Stores).Zip(listener.Judge(next))
             where check.First is null && check.Second is not null
             select check.Second;
-        if (faults.FirstOrDefault() is { } fault)
+        if ((faults.FirstOrDefault() ?? next.FindLostIssuer(listener.Stores)) is { } fault)
         {
             throw new NodeConfigException(
                 $"With the new stores, connections of listener {listener.Name} would fail: {fault}");

@@ -68,7 +68,7 @@ internal sealed class TlsStores
 
     /// <summary>Says why the certificate with which the node serves is not meant for servers, or null.</summary>
     public string? ServerUsageFault =>
-        Identity is { } own ? CertificateUsage.Check(own.Certificate, CertificateUsage.Server) : null;
+        Identity is { } own ? CertificateUsage.CheckOwn(own.Certificate, CertificateUsage.Server) : null;
 
     /// <summary>Null for the authorities of the system.</summary>
     public X509Certificate2Collection? Trusted { get; }
@@ -173,6 +173,14 @@ internal sealed class TlsStores
         };
     }
 
+    /// <summary>Returns the reason why clients that trust only the root CA would reject these stores after the previous
+    /// ones, or null. That happens if a renewal writes the certificate without its chain.</summary>
+    public string? FindLostIssuer(TlsStores previous) =>
+        Identity?.Path() is [.., var last]
+        && previous.Identity?.Path().Skip(1).Any(sent => sent.Subject == last.Issuer) == true
+            ? $"the new chain lacks the intermediate CA {last.Issuer}, which clients need; append its certificate"
+            : null;
+
     /// <summary>Returns the reason why the trust store rejects a certificate, or null.</summary>
     public string? Check(X509Certificate2 certificate, X509Certificate2Collection intermediates, string usage) =>
         CertificateTrust.Check(certificate, intermediates, Trusted, usage);
@@ -197,7 +205,7 @@ internal sealed class TlsStores
     {
         string? firstError = null;
         foreach (TlsIdentity key in ranked.Where((one, index) =>
-            index == 0 || CertificateUsage.Check(one.Certificate, CertificateUsage.Server) is null))
+            index == 0 || CertificateUsage.CheckOwn(one.Certificate, CertificateUsage.Server) is null))
         {
             SslStreamCertificateContext context = key.NewContext(names);
             if (trial?.Check(key, context) is not { } error)

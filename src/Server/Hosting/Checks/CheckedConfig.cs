@@ -46,6 +46,11 @@ internal sealed class CheckedConfig
                     + $"{OwnConfigs.AdminCertificateFile} and {OwnConfigs.AdminKeyFile}, or a listener with TLS");
             }
         }
+
+        if (Admin.Endpoints.Any(static one => one.IsHttps) && Security.HttpsStores()?.ServerUsageFault is { } fault)
+        {
+            warn($"Java clients and browsers cannot connect over https: {fault}");
+        }
     }
 
     /// <summary>The caller disposes it.</summary>

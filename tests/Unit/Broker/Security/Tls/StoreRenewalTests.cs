@@ -47,7 +47,11 @@ public sealed class StoreRenewalTests : IDisposable
     }
 
     public static MatrixTheoryData<string, string> Renewals { get; } = new(
-        Roles.Keys, ["none", "expired", "no serverAuth", "no clientAuth", "other CA", "other host", "other principal"]);
+        Roles.Keys,
+        [
+            "none", "expired", "no serverAuth", "no clientAuth", "no digitalSignature", "other CA", "other host",
+            "other principal",
+        ]);
 
     private TestCertificate Good => new("CN=node", _root) { Host = "h" };
 
@@ -85,6 +89,44 @@ public sealed class StoreRenewalTests : IDisposable
         Write("keys", Good);
         _time.Advance(2000);
         Assert.Empty(Refusals());
+    }
+
+    [Fact]
+    public async Task Start_WithACertificateThatCannotSign_NamesTheCause()
+    {
+        Write("keys", Renewed("no digitalSignature"));
+
+        using NodeSecurity security = await StartAsync(Roles["broker"], peers: "");
+
+        string[] warnings = [.. security.Warnings().Where(one => one.Contains("digitalSignature"))];
+        Assert.Contains(warnings, one => one.Contains("listener CLIENT"));
+        Assert.DoesNotContain(warnings, one => one.Contains("listener CONTROLLER"));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Renewal_OfTheSameIntermediateCa_NeedsItsCertificate(bool hasChain)
+    {
+        X509Certificate2 middle = Authority("CN=Middle", _root);
+        WriteWith(Pem(middle));
+        using NodeSecurity security = new(
+            NewNode(Roles["broker"]), () => MetadataImage.Empty, null, _time, NullLogger.Instance, _board);
+        security.HttpsStores();
+        security.Start();
+
+        WriteWith(hasChain ? Pem(middle) : "");
+        _time.Advance(8000);
+
+        Assert.Equal(!hasChain, Refusals().Contains("CLIENT"));
+        Assert.Equal(!hasChain, Refusals().Contains("https"));
+
+        void WriteWith(string chain)
+        {
+            Write("keys", Good with { Issuer = middle });
+            File.AppendAllText(PathOf("keys"), chain);
+            File.AppendAllText(PathOf("keys.crt"), chain);
+        }
     }
 
     [Fact]
@@ -196,6 +238,7 @@ public sealed class StoreRenewalTests : IDisposable
         {
             "expired" => true,
             "no serverAuth" => listens || holder is HttpsTls,
+            "no digitalSignature" => listens || connects || holder is HttpsTls,
             "other host" or "other CA" => listens && connects,
             "no clientAuth" or "other principal" => connects,
             _ => false,
@@ -227,6 +270,11 @@ public sealed class StoreRenewalTests : IDisposable
         "expired" => Good with { HasExpired = true },
         "no serverAuth" => Good with { Usage = CertificateUsage.Client },
         "no clientAuth" => Good with { Usage = CertificateUsage.Server },
+        "no digitalSignature" => Good with
+        {
+            HasRsaKey = true,
+            Extension = new X509KeyUsageExtension(X509KeyUsageFlags.KeyEncipherment, critical: false),
+        },
         "other CA" => Good with { Issuer = Authority("CN=Other") },
         "other host" => Good with { Host = "other" },
         "other principal" => Good with { Subject = "CN=other" },

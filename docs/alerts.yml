@@ -129,6 +129,7 @@ groups:
           and changes(kafka_consumergroup_current_offset[5m]) == 0
           and ignoring (topic, partition) kafka_consumergroup_members > 0
           unless kraftsharp_consumergroup_empty_lag
+          unless kraftsharp_consumergroup_unassigned_lag
           unless ignoring (topic, partition) (
             changes(kafka_consumergroup_current_offset[5m]) > 0
             and kafka_consumergroup_current_offset
@@ -176,8 +177,18 @@ groups:
         annotations:
           summary: "The backup {{ $labels.backup }} lacks topics, records or groups that it had or was asked for. The output of kraftsharp backup create names them."
       - alert: KafkaDeadLetters
+        # Compares each partition's end with its last known end of 30 minutes ago, whichever node has reported it.
+        # Without such a value, all records count as new.
         expr: >-
-          sum by (job, namespace, topic) (delta(kafka_topic_partition_current_offset{topic=~".+[.]dlq|dlq[.].+"}[30m])) > 0
+          count by (job, namespace, topic) (
+            max by (job, namespace, topic, partition) (kafka_topic_partition_current_offset{topic=~".+[.]dlq|dlq[.].+"}) > 0
+            unless
+            max by (job, namespace, topic, partition) (kafka_topic_partition_current_offset{topic=~".+[.]dlq|dlq[.].+"})
+            == last_over_time(
+              max by (job, namespace, topic, partition) (kafka_topic_partition_current_offset{topic=~".+[.]dlq|dlq[.].+"})[6h:1m] offset 30m
+            )
+          )
+        for: 2m # a new leader can report a lower end for a moment
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.topic }} has new dead letters. Fix the cause and replay them."

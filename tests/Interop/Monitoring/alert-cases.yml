@@ -33,7 +33,7 @@ tests:
       - {series: 'kafka_consumergroup_lag', values: 0+0x20 5+0x20}
       - {series: 'kafka_consumergroup_current_offset', values: 7+0x20 7+0x20}
       - {series: 'kafka_consumergroup_members', values: 1+0x20 1+0x20}
-      - {series: 'kafka_topic_partition_current_offset{topic="t.g.dlq"}', values: 3+0x20 4+0x20}
+      - {series: 'kafka_topic_partition_current_offset{topic="t.g.dlq"}', values: 0+0x20 4+0x20}
       - {series: 'kraftsharp_lasting_failures{code="compaction-failing"}', values: _x21 1+0x20}
       - {series: 'kraftsharp_health_findings{code="quorum-lag",severity="warning"}', values: _x21 1+0x20}
       - {series: 'kraftsharp_certificate_expiry_timestamp_seconds', values: 1800+0x41}
@@ -82,7 +82,7 @@ tests:
       - expr: count(ALERTS{alertname="KafkaBackupLacksTopics"})
         eval_time: 5m
         exp_samples: [{labels: '{}', value: 1}]
-  # Two groups have a lag of 1. That of the sink is a commit marker.
+  # Three groups have a lag of 1. That of the sink is a commit marker, and another group has left the topic.
   - interval: 1m
     input_series:
       - {series: 'kafka_consumergroup_lag{consumergroup="sink"}', values: 1+0x20}
@@ -91,6 +91,10 @@ tests:
       - {series: 'kafka_consumergroup_lag{consumergroup="stuck"}', values: 1+0x20}
       - {series: 'kafka_consumergroup_current_offset{consumergroup="stuck"}', values: 1+0x20}
       - {series: 'kafka_consumergroup_members{consumergroup="stuck"}', values: 1+0x20}
+      - {series: 'kafka_consumergroup_lag{consumergroup="moved"}', values: 1+0x20}
+      - {series: 'kafka_consumergroup_current_offset{consumergroup="moved"}', values: 1+0x20}
+      - {series: 'kafka_consumergroup_members{consumergroup="moved"}', values: 1+0x20}
+      - {series: 'kraftsharp_consumergroup_unassigned_lag{consumergroup="moved"}', values: 1+0x20}
       - {series: 'kraftsharp_consumergroup_empty_lag{consumergroup="sink"}', values: 1+0x20}
     promql_expr_test:
       - expr: count by (consumergroup) (ALERTS)
@@ -123,3 +127,22 @@ tests:
       - expr: count by (namespace) (ALERTS{alertname="KafkaBackupOld"})
         eval_time: 5m
         exp_samples: [{labels: '{namespace="never"}', value: 1}]
+  # Dead-letter topics change at minute 60. Only those with new records have the alert, and only for half an hour.
+  - interval: 1m
+    input_series:
+      - {series: 'kafka_topic_partition_current_offset{topic="moved.dlq",instance="a"}', values: 3x58 stale}
+      - {series: 'kafka_topic_partition_current_offset{topic="moved.dlq",instance="b"}', values: _x60 8x60}
+      - {series: 'kafka_topic_partition_current_offset{topic="created.dlq"}', values: _x60 5x60}
+      - {series: 'kafka_topic_partition_current_offset{topic="recreated.dlq"}', values: 9x59 2x60}
+      - {series: 'kafka_topic_partition_current_offset{topic="quiet.dlq",instance="a"}', values: 3x39 stale}
+      - {series: 'kafka_topic_partition_current_offset{topic="quiet.dlq",instance="b"}', values: _x60 2 3x60}
+      - {series: 'kafka_topic_partition_current_offset{topic="empty.dlq"}', values: _x60 0x60}
+    promql_expr_test:
+      - {expr: 'ALERTS', eval_time: 35m, exp_samples: []}
+      - expr: group by (topic) (count_over_time(ALERTS{alertstate="firing"}[60m]))
+        eval_time: 100m
+        exp_samples:
+          - {labels: '{topic="moved.dlq"}', value: 1}
+          - {labels: '{topic="created.dlq"}', value: 1}
+          - {labels: '{topic="recreated.dlq"}', value: 1}
+      - {expr: 'ALERTS', eval_time: 100m, exp_samples: []}

@@ -34,4 +34,15 @@ internal sealed record AdminGroupDescription(
 
 internal sealed record AdminGroupMember(
     string Id, string? InstanceId, string ClientId, string Host, int? Epoch,
-    IReadOnlyList<(string Topic, int Partition)> Assignment);
+    IReadOnlyList<(string Topic, int Partition)> Assignment)
+{
+    /// <summary>Returns the topics among some that a group has left, because its members read only others. The group's
+    /// offsets there stay until they expire. During a rebalance the assignments say nothing, so none is returned.
+    /// </summary>
+    public static HashSet<string> LeftTopics(
+        IEnumerable<string> topics, string state, IEnumerable<AdminGroupMember> members)
+    {
+        HashSet<string> assigned = [.. members.SelectMany(one => one.Assignment, (_, part) => part.Topic)];
+        return state == "Stable" && assigned.Count > 0 ? [.. topics.Except(assigned)] : [];
+    }
+}

@@ -60,6 +60,9 @@ internal sealed class GroupMetrics(AdminServices services) : IMetricsSource
         Gauge(sink, groups, "kraftsharp_consumergroup_empty_lag",
             "The lag of a group with members, if all of it is transaction markers, and aborted or deleted records.",
             (group, lag) => group.EmptyLags.Contains(lag) ? lag.Lag : null);
+        Gauge(sink, groups, "kraftsharp_consumergroup_unassigned_lag",
+            "The lag of a group in a topic that it has left, because its members read only other topics.",
+            (group, lag) => group.LeftTopics.Contains(lag.Topic) && IsKnown(lag) ? lag.Lag : null);
         sink.Gauge(
             "kraftsharp_consumergroup_metrics_complete",
             "0 if a group or a lag of this node is missing, or the values are older than ten seconds.",
@@ -105,7 +108,8 @@ internal sealed class GroupMetrics(AdminServices services) : IMetricsSource
             var members = await services.GroupSampler.MembersAsync(sample.Groups);
             var lags = sample.Positions.ToLookup(one => one.Group, one => LagOf(one, sample));
             GroupSnapshot[] groups = Array.ConvertAll(sample.Groups, group => new GroupSnapshot(
-                group.Id, members[group.Id].Count(), [.. lags[group.Id]], group.IsClassic ? group.State : null));
+                group.Id, members[group.Id].Count(), [.. lags[group.Id]], group.IsClassic ? group.State : null,
+                AdminGroupMember.LeftTopics(lags[group.Id].Select(lag => lag.Topic), group.State, members[group.Id])));
             await FindEmptyLagsAsync(groups);
             _last = new(groups, groups.All(group => group.Lags.All(IsKnown)), startedAt);
         }
@@ -139,7 +143,8 @@ internal sealed class GroupMetrics(AdminServices services) : IMetricsSource
 
     private sealed record Reading(IReadOnlyList<GroupSnapshot> Groups, bool IsWhole, long StartedAt);
 
-    private sealed record GroupSnapshot(string Id, int Members, IReadOnlyList<PartitionLag> Lags, string? ClassicState)
+    private sealed record GroupSnapshot(
+        string Id, int Members, IReadOnlyList<PartitionLag> Lags, string? ClassicState, HashSet<string> LeftTopics)
     {
         public HashSet<PartitionLag> EmptyLags { get; } = [];
     }

@@ -79,14 +79,8 @@ internal sealed class GroupTracks(TimeProvider time)
     /// <summary>Marks the topics that the group has left. Their offsets stay until they expire.</summary>
     private static GroupUsage MarkUnassigned(GroupUsage group, IReadOnlyList<AdminGroupMember> members)
     {
-        HashSet<string> assigned = [.. members.SelectMany(one => one.Assignment, (_, part) => part.Topic)];
-        if (group.State != "Stable" || assigned.Count == 0)
-        {
-            return group;
-        }
-
-        HashSet<string> left = [.. group.Topics.Where(one => one.Rate is null or 0).Select(one => one.Topic)];
-        left.ExceptWith(assigned);
+        HashSet<string> left = AdminGroupMember.LeftTopics(
+            group.Topics.Where(one => one.Rate is null or 0).Select(one => one.Topic), group.State, members);
         return group with
         {
             Topics = Array.ConvertAll(

@@ -27,13 +27,13 @@ public static class AvroSerdes
     /// <summary>Creates a deserializer that converts data of any compatible schema to a generated class.</summary>
     public static SchemaDeserializer<T> Deserializer<T>(SchemaRegistryClient registry)
         where T : ISpecificRecord, new() =>
-            Create<T>(registry, writer => new SpecificReader<T>(writer, new T().Schema));
+            Create<T>(registry, writer => AvroLogicalValues.SpecificReader<T>(writer, new T().Schema));
 
     /// <summary>Creates a deserializer for generic records.</summary>
     /// <param name="readerSchema">The schema of the results. Default: that of the writer.</param>
     public static SchemaDeserializer<GenericRecord> GenericDeserializer(
         SchemaRegistryClient registry, RecordSchema? readerSchema = null) =>
-        Create<GenericRecord>(registry, writer => new GenericReader<GenericRecord>(writer, readerSchema ?? writer));
+        Create<GenericRecord>(registry, writer => AvroLogicalValues.GenericReader(writer, readerSchema ?? writer));
 
     private static async Task<SchemaSerializer<T>> CreateAsync<T>(
         SchemaRegistryClient registry, SchemaSerializerOptions options, DatumWriter<T> writer,

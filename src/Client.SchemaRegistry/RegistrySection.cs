@@ -17,9 +17,10 @@ internal sealed class RegistrySection(IConfiguration section, IConfigurationSect
     private const string Normalize = nameof(Normalize);
     private const string GuidInHeader = nameof(GuidInHeader);
     private const string Strategy = nameof(Strategy);
+    private const string IgnoreRules = nameof(IgnoreRules);
 
     private static readonly string[] Names =
-        [Urls, Timeout, UserName, Password, AutoRegister, Normalize, GuidInHeader, Strategy];
+        [Urls, Timeout, UserName, Password, AutoRegister, Normalize, GuidInHeader, Strategy, IgnoreRules];
 
     /// <exception cref="KafkaConfigException">A name is unknown, or a value is invalid or missing.</exception>
     public SchemaRegistryOptions ReadClient()
@@ -50,6 +51,7 @@ internal sealed class RegistrySection(IConfiguration section, IConfigurationSect
         AutoRegister = ReadBool(AutoRegister) ?? true,
         Normalize = ReadBool(Normalize) ?? false,
         GuidInHeader = ReadBool(GuidInHeader) ?? false,
+        IgnoreRules = ReadBool(IgnoreRules) ?? false,
         Strategy = section[Strategy] switch
         {
             null => default,

@@ -18,12 +18,24 @@ public sealed record SchemaDefinition(SchemaType Type, string Text)
 {
     public IReadOnlyList<SchemaReference> References { get; init; } = [];
 
+    /// <summary>The rules of a schema that was read from a registry. They stay with it if it is registered again.
+    /// </summary>
+    internal JsonMap? RuleSet { get; init; }
+
+    /// <summary>The metadata of such a schema, whose tags can name the fields to which the rules apply.</summary>
+    internal JsonMap? Metadata { get; init; }
+
+    internal string? RuleSetText => RuleSet is null ? null : JsonText.Print(RuleSet);
+
+    internal string? MetadataText => Metadata is null ? null : JsonText.Print(Metadata);
+
     internal string TypeName => Type.ToString().ToUpperInvariant();
 
     internal JsonMap ToJson() => new JsonMap().Set("schemaType", TypeName).Set("schema", Text).SetList(
         "references",
         References.Select(
-            one => new JsonMap().Set("name", one.Name).Set("subject", one.Subject).Set("version", one.Version)));
+            one => new JsonMap().Set("name", one.Name).Set("subject", one.Subject).Set("version", one.Version)))
+        .Set("metadata", Metadata).Set("ruleSet", RuleSet);
 }
 
 /// <summary>A schema in the registry. Fields that the registry does not send are 0, empty or null.</summary>
@@ -37,6 +49,8 @@ public sealed record RegisteredSchema(int Id, Guid? Guid, string Subject, int Ve
         {
             References = json.Maps("references").ConvertAll(one =>
                 new SchemaReference(one.String("name") ?? "", one.String("subject") ?? "", one.Int("version") ?? -1)),
+            RuleSet = json.Map("ruleSet"),
+            Metadata = json.Map("metadata"),
         });
 }
 

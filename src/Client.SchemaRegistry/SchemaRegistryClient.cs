@@ -127,7 +127,9 @@ public sealed class SchemaRegistryClient(SchemaRegistryOptions options) : IDispo
         List<SchemaImport> imports = [];
         HashSet<string> names = [];
         await CollectAsync(schema, subject).ConfigureAwait(false);
-        return SchemaLanguages.Parse(schema.TypeName, schema.Text, imports, isStrict: false);
+        ParsedSchema parsed = SchemaLanguages.Parse(schema.TypeName, schema.Text, imports, isStrict: false);
+        parsed.RefusalToWrite = RuleSets.RefusalToWrite(schema.RuleSet);
+        return parsed;
 
         async Task CollectAsync(SchemaDefinition from, string referrer)
         {

@@ -53,6 +53,10 @@ public sealed record SchemaSerializerOptions(string Topic)
     /// <summary>Omits the id prefix. Send <see cref="SchemaSerializer{T}.Headers"/> with each record.</summary>
     public bool GuidInHeader { get; init; }
 
+    /// <summary>Writes records although the schema has rules for writers, such as the encryption of a field. These
+    /// serializers run no rules, so by default their creation throws <see cref="NotSupportedException"/>.</summary>
+    public bool IgnoreRules { get; init; }
+
     internal string SubjectOf(string? recordName) => Subject ?? Strategy switch
     {
         SubjectNameStrategy.Topic => Topic + (IsKey ? "-key" : "-value"),

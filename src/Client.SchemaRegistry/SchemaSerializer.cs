@@ -1,6 +1,7 @@
 using System.Buffers;
 using KRaftSharp.Client.Serialization;
 using KRaftSharp.Protocol.Records;
+using KRaftSharp.Schemas;
 using KRaftSharp.Schemas.Core;
 
 namespace KRaftSharp.Client.SchemaRegistry;
@@ -16,6 +17,12 @@ public sealed class SchemaSerializer<T> : ISerializer<T>
         RegisteredSchema schema, SchemaSerializerOptions options, int[] messagePath,
         Action<T, IBufferWriter<byte>> write)
     {
+        if (!options.IgnoreRules && RuleSets.RefusalToWrite(schema.Schema.RuleSet) is { } refusal)
+        {
+            throw new NotSupportedException(
+                $"subject '{schema.Subject}': {refusal}, or set IgnoreRules if the application does the rule's work");
+        }
+
         Guid? guid = options.GuidInHeader
             ? schema.Guid ?? throw new NotSupportedException("this registry has no guids; turn GuidInHeader off")
             : null;

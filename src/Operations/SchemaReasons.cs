@@ -92,7 +92,7 @@ public static partial class SchemaReasons
         ["MESSAGE", "REMOVED"] => "Keep the message, even if it is no longer used.",
         ["ONEOF", ..] or [.., "ONEOF"] => "Leave existing fields where they are, and give a oneof only new fields.",
         ["FIELD", ..] => "Keep the field's type, and add a field with a new number.",
-        ["TYPE" or "FIXED", ..] => "Keep the type, and add a field with a new name.",
+        ["TYPE" or "FIXED" or "LOGICAL", ..] => "Keep the type, and add a field with a new name.",
         _ => "Keep this part as it was.",
     };
 

@@ -165,6 +165,11 @@ public sealed class RegistryNode(
             SchemaVersion version = Find(choice, new RegistryChange(state, options, 0, limit), outage);
             CachedSchema cached = _cache.Get(state, version, limit.Check);
             ParsedSchema schema = cached.Schema ?? throw new FormatException($"schema {version.Id}: {cached.Error}");
+            if (RuleSets.RefusalToWrite(version.Content.RuleSet) is { } refusal)
+            {
+                throw new FormatException(refusal);
+            }
+
             if (choice.IsImplied && SchemaCodec.DoubtOfMessage(schema, version.Subject) is { } doubt)
             {
                 throw new FormatException($"{doubt}; choose one with protobuf_message");

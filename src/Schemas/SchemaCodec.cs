@@ -49,10 +49,17 @@ internal static class SchemaCodec
     /// <param name="header">As for <see cref="Decode"/>. With a header, the result is the payload alone.</param>
     /// <param name="isKey">True to leave out Protobuf's defaults, as its libraries do. Kafka compares keys by their
     /// bytes, so a key with an explicit 0 would not replace the one that an application wrote.</param>
+    /// <exception cref="InvalidDataException">The schema has a rule for writers. This is no mistake in the data, so a
+    /// caller must not send the data in another form instead.</exception>
     public static byte[] Encode(
         ParsedSchema schema, ReadOnlyMemory<byte> json, ReadOnlySpan<byte> model, ReadOnlySpan<byte> header, bool isKey,
         WorkLimit? limit = null)
     {
+        if (schema.RefusalToWrite is { } refusal)
+        {
+            throw new InvalidDataException(refusal);
+        }
+
         ArrayBufferWriter<byte> output = new();
         output.Write(model[..PayloadStart(schema, model, header, out int[] path)]);
         schema.Encode(json, path, output, limit, omitsDefaults: isKey);

@@ -106,7 +106,8 @@ internal sealed class SchemasCommand(ClusterOptions options)
                 .Fact("guid", found.Guid?.ToString()).Fact("format", SchemaFiles.Formats[(int)found.Schema.Type])
                 .Fact("references", found.Schema.References.Select(one => $"{one.Name}={one.Subject}@{one.Version}")
                     .ToArray())
-                .Fact("schema", found.Schema.Text).Fact("diff", context.IsGiven(diff) ? text : null));
+                .Fact("schema", found.Schema.Text).Fact("diff", context.IsGiven(diff) ? text : null)
+                .Fact("metadata", found.Schema.MetadataText).Fact("rule_set", found.Schema.RuleSetText));
         });
     }
 

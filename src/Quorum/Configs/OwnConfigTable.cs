@@ -78,8 +78,9 @@ internal static class OwnConfigTable
             new ConfigValidator.OneOfIgnoringCase(
                 "NONE", "BACKWARD", "FORWARD", "FULL", "BACKWARD_TRANSITIVE", "FORWARD_TRANSITIVE", "FULL_TRANSITIVE"),
             "The compatibility level of subjects for which the registry stores none."),
-        new(OwnConfigs.RegistryRuleSets, ConfigType.Boolean, "false", null,
-            "Keeps the rule sets of new schemas. By default they are dropped, as in Confluent's community edition."),
+        new(OwnConfigs.RegistryRuleSets, ConfigType.Boolean, "true", null,
+            "Keeps the rule sets of new schemas. With false they are dropped, as in Confluent's community edition, so "
+            + "serializers encrypt no field."),
         new(OwnConfigs.MirrorIam, ConfigType.Boolean, "false", null,
             "Lets mirrors authenticate to Amazon MSK with the AWS identity of this node."),
         new(OwnConfigs.MetricsAliases, ConfigType.List, "",

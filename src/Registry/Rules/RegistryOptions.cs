@@ -9,7 +9,7 @@ public sealed record RegistryOptions(string ClusterId)
     public CompatibilityLevel DefaultLevel { get; init; } = CompatibilityLevel.Backward;
 
     /// <summary>False drops the rule sets of requests, as Confluent's registry does without a licence.</summary>
-    public bool KeepsRuleSets { get; init; }
+    public bool KeepsRuleSets { get; init; } = true;
 
     public Action? OnRuleSetDropped { get; init; }
 

@@ -3,9 +3,16 @@ using KRaftSharp.Schemas.Text;
 
 namespace KRaftSharp.Schemas.Avro;
 
-/// <summary>Checks the rules of Avro's schema resolution.</summary>
+/// <summary>Checks the rules of Avro's schema resolution, and that each value keeps its
+/// <see cref="AvroMeaning"/>.</summary>
 internal sealed class AvroComparison(ComparisonOptions options) : GraphComparison<AvroType>(options.Limit)
 {
+    // The field whose type is being compared, or null outside a record.
+    private string? _field;
+
+    // The last change of a meaning. A trial of a union's branches reports nothing, so this keeps the cause.
+    private string? _changedMeaning;
+
     protected override void CompareTypes(AvroType reader, AvroType writer, string path)
     {
         if (writer.Kind == AvroKind.Union)
@@ -17,15 +24,11 @@ internal sealed class AvroComparison(ComparisonOptions options) : GraphCompariso
         }
         else if (reader.Kind == AvroKind.Union)
         {
-            Limit.Step(reader.Children.Count / 16);
-            if (!reader.Children.Any(branch => NamesMatch(branch, writer) && Reads(branch, writer)))
-            {
-                Report(
-                    "MISSING_UNION_BRANCH",
-                    $"The {options.Reader} schema is missing a type inside a union field at path '{Shown(path)}' in "
-                    + $"the {options.Writer} schema",
-                    $"reader union lacking writer type: {writer.Kind.Upper()}");
-            }
+            CompareBranches(reader, writer, path);
+        }
+        else if (HasOtherMeaning(reader, writer))
+        {
+            ReportMeaning(reader, writer, path);
         }
         else if (reader.Kind != writer.Kind)
         {
@@ -53,6 +56,49 @@ internal sealed class AvroComparison(ComparisonOptions options) : GraphCompariso
         AvroKind.String => writer is AvroKind.Bytes,
         _ => false,
     };
+
+    private static bool HasOtherMeaning(AvroType reader, AvroType writer) =>
+        (reader.Kind == writer.Kind || CanPromote(writer.Kind, reader.Kind)) && !AvroMeaning.IsKept(reader, writer);
+
+    private void CompareBranches(AvroType reader, AvroType writer, string path)
+    {
+        Limit.Step(reader.Children.Count / 16);
+        AvroType[] candidates = [.. reader.Children.Where(branch => NamesMatch(branch, writer))];
+
+        // A reader chooses its branch without a look at logical types, so another branch that fits does not help.
+        AvroType? chosen = Array.Find(candidates, branch => branch.Kind == writer.Kind)
+            ?? Array.Find(candidates, branch => CanPromote(writer.Kind, branch.Kind));
+        if (chosen is not null && HasOtherMeaning(chosen, writer))
+        {
+            ReportMeaning(chosen, writer, path);
+            return;
+        }
+
+        string? earlier = _changedMeaning;
+        _changedMeaning = null;
+        if (Array.Exists(candidates, branch => Reads(branch, writer)))
+        {
+            _changedMeaning = earlier;
+            return;
+        }
+
+        Report(_changedMeaning ?? MessageOf(
+            "MISSING_UNION_BRANCH",
+            $"The {options.Reader} schema is missing a type inside a union field at path '{Shown(path)}' in "
+            + $"the {options.Writer} schema",
+            $"reader union lacking writer type: {writer.Kind.Upper()}"));
+    }
+
+    private void ReportMeaning(AvroType reader, AvroType writer, string path)
+    {
+        string place = _field is null ? $"the value at path '{Shown(path)}'" : $"the field '{_field}'";
+        _changedMeaning = MessageOf(
+            "LOGICAL_TYPE_MISMATCH",
+            $"The logical type of {place} in the {options.Reader} schema does not match with the {options.Writer} "
+            + "schema, so readers would get wrong values",
+            $"reader type: {AvroMeaning.Describe(reader)}, writer type: {AvroMeaning.Describe(writer)}");
+        Report(_changedMeaning);
+    }
 
     private bool NamesMatch(AvroType reader, AvroType writer)
     {
@@ -116,7 +162,10 @@ internal sealed class AvroComparison(ComparisonOptions options) : GraphCompariso
                 [.. field.Aliases.Prepend(field.Name).Select(Limit.Charge).Where(writer.Fields.ContainsKey)];
             if (names is [var name])
             {
+                string? outer = _field;
+                _field = field.Name;
                 Compare(field.Type, writer.Fields[name].Type, $"{path}/fields/{index}/type");
+                _field = outer;
             }
             else if (names.Length > 1)
             {
@@ -144,6 +193,8 @@ internal sealed class AvroComparison(ComparisonOptions options) : GraphCompariso
         }
     }
 
-    private void Report(string type, string description, string detail) =>
-        Report($"{{errorType:'{type}', description:'{description}', additionalInfo:'{detail}'}}");
+    private static string MessageOf(string type, string description, string detail) =>
+        $"{{errorType:'{type}', description:'{description}', additionalInfo:'{detail}'}}";
+
+    private void Report(string type, string description, string detail) => Report(MessageOf(type, description, detail));
 }

@@ -40,6 +40,9 @@ internal sealed partial record AvroTime(bool HasDate, bool HasTime, bool HasZone
 
     private long UnitsPerDay => HasTime ? SecondsPerDay * UnitsPerSecond : 1;
 
+    public static bool IsName(string name) =>
+        Known.ContainsKey((name, AvroKind.Int)) || Known.ContainsKey((name, AvroKind.Long));
+
     /// <summary>Returns null for any other type.</summary>
     public static AvroTime? Of(AvroType type) =>
         type.Properties.Get("logicalType") is string name ? Known.GetValueOrDefault((name, type.Kind)) : null;

@@ -17,6 +17,9 @@ internal abstract class ParsedSchema
 
     public abstract IEnumerable<string> TopLevelFields { get; }
 
+    /// <summary>The reason why the rules of the registered schema forbid to write a record with it, or null.</summary>
+    public string? RefusalToWrite { get; set; }
+
     /// <summary>The records and fields that can carry tags.</summary>
     public abstract IEnumerable<TagTarget> TagTargets { get; }
 

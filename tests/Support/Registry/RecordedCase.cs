@@ -34,6 +34,15 @@ internal sealed partial class RecordedCase(string prefix, Func<RegistryRequest, 
     [GeneratedRegex(@"\$(id|guid)\d+")]
     private static partial Regex Placeholder();
 
+    // Confluent's registry accepts these changes of a logical type. Ours rejects them on purpose, because readers would
+    // get other values than were written.
+    private static bool ChangesValues(string name, string level) => name.Split(',')[0] switch
+    {
+        "avro: millis become micros" or "avro: decimal gets another scale" => true,
+        "avro: decimal gets more digits" => level != "BACKWARD",
+        _ => false,
+    };
+
     private static JsonObject Step(string request, JsonObject body) =>
         new() { ["send"] = request, ["body"] = body, ["status"] = 200 };
 
@@ -63,7 +72,8 @@ internal sealed partial class RecordedCase(string prefix, Func<RegistryRequest, 
         {
             yield return Level(level);
             JsonObject check = Step($"POST /compatibility/subjects/{prefix}/versions", Schema(pair["new"]));
-            check["json"] = new JsonObject { ["is_compatible"] = (bool)fits! };
+            bool isCompatible = (bool)fits! && !ChangesValues($"{pair["case"]}", level);
+            check["json"] = new JsonObject { ["is_compatible"] = isCompatible };
             yield return check;
         }
 

@@ -71,6 +71,7 @@ public sealed class HostStartTests
     [InlineData("ConnectionStrings:registry", "", "or set ConnectionStrings:registry")]
     [InlineData("Registry:Timeout", "20", "is not a duration")]
     [InlineData("Registry:AutoRegister", "no", "neither true nor false")]
+    [InlineData("Registry:IgnoreRules", "no", "neither true nor false")]
     [InlineData("Registry:Uri", "x", "has no such option")]
     public async Task Clients_NeverUsed_AreValidatedAtTheStart(string key, string value, string expected)
     {

@@ -7,8 +7,8 @@ using KRaftSharp.Protocol.Security;
 namespace KRaftSharp.Operations;
 
 /// <summary>Locks a user out of the cluster. It can be repeated until nothing is left.</summary>
-/// <remarks>Deleting a password is not enough: the user's connections stay open, and its delegation tokens stay valid.
-/// So the controller first removes the SCRAM credentials and the tokens. Then every broker closes the user's
+/// <remarks>Unlike the deletion of a password, it also ends logins with other mechanisms, and asks each broker for
+/// proof. The controller first removes the SCRAM credentials and the tokens. Then every broker closes the user's
 /// connections and console sessions. Last, the controller is asked again, in case the user has made new credentials in
 /// between. A user as which the nodes themselves log in is not removed. See docs/internals/protocol.md.</remarks>
 public sealed class UserRemoval(IUserCluster cluster, string user)

@@ -43,6 +43,9 @@ public sealed class ConnectionContext(long id, string listenerName, ListenerKind
     /// <summary>The principal that requested the delegation token of the login, or null.</summary>
     internal string? TokenRequester { get; set; }
 
+    /// <summary>Null unless the client logged in with SCRAM.</summary>
+    internal ScramLogin? ScramLogin { get; set; }
+
     /// <summary>The name part of <see cref="Principal"/>, used for quotas.</summary>
     public string User { get; private set; } = Anonymous;
 

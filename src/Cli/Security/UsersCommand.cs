@@ -140,7 +140,7 @@ internal static class UsersCommand
         Argument<string> name = new("user") { Description = "User name" };
         Option<string[]> mechanisms = MechanismOption();
         Confirmation confirmation = new();
-        Command delete = new("delete", "Delete a user's credentials. Its connections and tokens stay valid")
+        Command delete = new("delete", "Delete a user's credentials. Its logins and tokens end with the last one")
         {
             name, mechanisms, confirmation.Yes,
         };
@@ -164,15 +164,9 @@ internal static class UsersCommand
             await confirmation.ReviewAsync(
                 context, UserEffects.OfDeletion(user, keepsOne: all.Except(wanted).Any(), node), isDryRun: false,
                 cancellation);
-            int code = await AlterAsync(
+            return await AlterAsync(
                 context, admin, user, wanted.Select(one => ScramChange.Delete(user, one)),
                 $"user {user} has no password for {string.Join(", ", wanted.Select(ScramNames.Name))}", cancellation);
-            if (code == 0 && !context.IsGiven(mechanisms))
-            {
-                context.Warn("open connections and tokens stay valid: 'kraftsharp users remove' ends them too");
-            }
-
-            return code;
         });
     }
 

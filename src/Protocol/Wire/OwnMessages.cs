@@ -59,6 +59,9 @@ public static class OwnMessages
         ApiKey.AssignReplicasToDirs, 10_200, OwnRight.ClusterAction,
         Schema<MirrorChangeData>(), Schema<MirrorChangeResultData>());
 
+    public static readonly OwnMessage<LogoutData, long?> Logout =
+        new(ApiKey.AssignReplicasToDirs, 10_300, OwnRight.ClusterAction, Schema<LogoutData>(), Number);
+
     public static readonly OwnMessage<WriteCheckData, WriteCheckData> WriteCheck =
         new(ApiKey.WriteTxnMarkers, 10_100, OwnRight.ClusterAction, Schema<WriteCheckData>(), Schema<WriteCheckData>());
 
@@ -98,6 +101,9 @@ public static class OwnMessages
 
     public static readonly OwnMessage<byte[], byte[]> StopNotice =
         new(ApiKey.DescribeCluster, 10_000, OwnRight.Alter, Bytes, Bytes) { Prefix = 5 };
+
+    public static readonly OwnMessage<byte[], byte[]> AwaitMetadata =
+        new(ApiKey.DescribeCluster, 10_300, OwnRight.ClusterAction, Bytes, Bytes);
 
     public static readonly OwnMessage<byte[], byte[]> MirrorStatus =
         new(ApiKey.DescribeCluster, 10_100, OwnRight.Describe, Bytes, Bytes) { Prefix = 1 };
@@ -172,7 +178,7 @@ public static class OwnMessages
     public static IReadOnlyList<OwnMessage> All { get; } =
     [
         AcceptLoss, TierIncarnation, Founding, StopNotice, WritesDuringMoves, GrowthConsent, AbortCondition,
-        ShareWriter, ShareTruncation, ValidationTrial, FileSettings, EndOfEligibility,
+        ShareWriter, ShareTruncation, ValidationTrial, FileSettings, EndOfEligibility, Logout, AwaitMetadata,
         Pulse, PulseConnected, PulseResponded, Amnesia, CommittedOffset, Handover, DirReport, LogReports, MirrorChange,
         WriteCheck, CopyQuery, Restore, Outage, Health, MirrorStatus, MirrorCommand, MirrorForward, Tiers, StrayBytes,
         OfflinePartitions, UserRemoval, UserLogins, OffsetReset, OffsetCopy, CommitActivity, Clock, Verify, NodeSample,

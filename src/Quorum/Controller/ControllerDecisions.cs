@@ -54,9 +54,9 @@ internal sealed class ControllerDecisions
         _topicDeletion = new TopicDeletion(state);
         _reassignments = new ReassignmentControl(state, assignments);
         _quotas = new QuotaControl(state);
-        _scram = new ScramControl(state);
         _acls = new AclControl(state);
         _removals = new UserRemovalControl(state);
+        _scram = new ScramControl(state, _removals);
         _tokens = new DelegationTokenControl(state, _removals);
         _features = new FeatureControl(state);
         _producerIds = new ProducerIdControl(state);
@@ -103,6 +103,8 @@ internal sealed class ControllerDecisions
             AssignReplicasToDirsRequest carrier
                 when OwnMessages.MirrorChange.Read(carrier.UnknownTags) is { } data =>
                 new MirrorControl(_state, _creation, _partitionCreation).Decide(data, nextOffset),
+            AssignReplicasToDirsRequest carrier when OwnMessages.Logout.Read(carrier.UnknownTags) is { } logout =>
+                new LogoutControl(_state).Store(logout, nextOffset),
             AssignReplicasToDirsRequest assignment => _directories.Assign(assignment),
             _ => throw new ArgumentException($"{request.Key} is not for the controller.", nameof(request)),
         };

@@ -28,6 +28,9 @@ public static class MirrorKeys
     /// <summary>The <see cref="FileSettingsData"/> of a broker or of the active controller.</summary>
     public const string File = Prefix + "file.";
 
+    /// <summary>The <see cref="Logouts"/> of the console.</summary>
+    public const string Logout = Prefix + "logout.";
+
     /// <summary>The number of bytes whose text fits into a config value.</summary>
     public const int MaxValueBytes = 24_000;
 

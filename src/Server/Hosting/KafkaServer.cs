@@ -143,6 +143,7 @@ public sealed class KafkaServer : IAsyncDisposable
         Node.Subscribe(_limits);
         Node.Subscribe(Security.Renewal);
         Node.Subscribe(new DynamicConfigWarnings(Node.Config, _logger));
+        Node.Subscribe(new RevokedConnections(Node, Security, _listeners, _services.Time, _logger));
         NodeLogins logins = new(Node, _listeners, Logins, _logger);
         foreach (ListenerKind kind in Enum.GetValues<ListenerKind>())
         {

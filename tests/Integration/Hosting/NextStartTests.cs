@@ -185,6 +185,8 @@ public sealed class NextStartTests
             run => run.Output.Contains("node-password-outdated") && cluster.Nodes.All(HasLoggedItsPassword));
         await AssertRestartIsHeldAsync(cluster, "no longer accept");
 
+        // The nodes keep their connections to each other even after the deletion of their user.
+        await cluster.SucceedAsync("users delete node --yes");
         await SetAsync("secret");
         await cluster.UntilAsync("cluster health");
         await cluster.SucceedAsync("cluster safe-to-restart 1");

@@ -131,6 +131,86 @@ public sealed class UserRemovalTests : IAsyncLifetime
         Assert.Contains("The session has ended", await response.Content.ReadAsStringAsync());
     }
 
+    [Fact]
+    public async Task Delete_OnlyTheLastCredential_EndsConnectionsAndTokensOnAllNodes()
+    {
+        SaslOptions eve = await _cluster.Security.CreateUserAsync("eve");
+        await using KafkaAdmin admin = await ConnectToAllAsync(_cluster.Security.Admin);
+        await using KafkaAdmin own = await ConnectToAllAsync(eve);
+        DelegationToken token = await own.Tokens.CreateAsync();
+        await Wait.UntilAsync(() => _cluster.Nodes.All(node => node.Node!.Image.DelegationTokens.Tokens.Count == 1));
+        await using KafkaAdmin job = await ConnectToAllAsync(eve with
+        {
+            UserName = token.Id, Password = Convert.ToBase64String(token.Hmac.Span), IsDelegationToken = true,
+        });
+
+        await admin.Users.AlterAsync([ScramChange.Set("eve", ScramMechanism.Sha256, "new")]);
+        await admin.Users.AlterAsync([ScramChange.Set("eve", ScramMechanism.Sha512, "new")]);
+        await admin.Users.AlterAsync([ScramChange.Delete("eve", ScramMechanism.Sha256)]);
+        await Wait.UntilAsync(() => _cluster.Nodes.All(node =>
+            node.Node!.Image.Scram.Credentials.Keys.Count(key => key.User == "eve") == 1));
+        await Task.WhenAll(_cluster.Nodes.Select(node => own.Cluster.DescribeNodeFeaturesAsync(node.Id)));
+        await admin.Users.AlterAsync([ScramChange.Delete("eve", ScramMechanism.Sha512)]);
+
+        foreach (TestNode node in _cluster.Nodes)
+        {
+            using HttpClient observer = await LogInAsync(node, _cluster.Security.Admin);
+            await Wait.UntilAsync(
+                async () => !(await observer.GetStringAsync("/v1/node/connections")).Contains("User:eve"));
+            Assert.Empty(node.Node!.Image.DelegationTokens.Tokens);
+        }
+
+        // A user who deletes their own credentials still gets the response.
+        ToolRun self = await SecureClusterTests.RunAsync(_cluster, "users delete admin --yes");
+        Assert.True(self.Code == 0, self.Error);
+    }
+
+    [Fact]
+    public async Task Logout_AtOneNode_HoldsOnEachNodeAndAfterARestart()
+    {
+        using HttpClient http = new(new SocketsHttpHandler { UseProxy = false, UseCookies = false });
+        TestNode first = _cluster.Nodes[0];
+        string[] cookies = [await CookieAsync(), await CookieAsync(), await CookieAsync()];
+        Assert.Equal(HttpStatusCode.OK, await GetAsync(_cluster.Nodes[1], cookies[0]));
+
+        Assert.Equal(HttpStatusCode.NoContent, (await SendAsync(first, "DELETE /v1/session", cookies[0])).StatusCode);
+        await SendAsync(first, "POST /v1/session", cookies[1]);
+
+        await Wait.UntilAsync(async () => await GetAsync(_cluster.Nodes[1], cookies[1]) == HttpStatusCode.Unauthorized);
+        await first.KillAsync();
+        await first.StartAsync();
+        foreach (TestNode node in _cluster.Nodes)
+        {
+            Assert.Equal(HttpStatusCode.Unauthorized, await GetAsync(node, cookies[0]));
+            Assert.Equal(HttpStatusCode.OK, await GetAsync(node, cookies[2]));
+        }
+
+        await _cluster.Nodes[1].KillAsync();
+        await _cluster.Nodes[2].KillAsync();
+        using HttpResponseMessage failed = await SendAsync(first, "DELETE /v1/session", cookies[2]);
+        Assert.Contains("has no active controller", await failed.Content.ReadAsStringAsync());
+        Assert.Contains("expires=Thu, 01 Jan 1970", failed.Headers.GetValues("Set-Cookie").First());
+        Assert.Equal(HttpStatusCode.Unauthorized, await GetAsync(first, cookies[2]));
+
+        async Task<string> CookieAsync() =>
+            (await SendAsync(first, "POST /v1/session", "")).Headers.GetValues("Set-Cookie").Single().Split(';')[0];
+
+        async Task<HttpStatusCode> GetAsync(TestNode node, string cookie) =>
+            (await SendAsync(node, "GET /v1/users", cookie)).StatusCode;
+
+        Task<HttpResponseMessage> SendAsync(TestNode node, string line, string cookie)
+        {
+            SaslOptions user = _cluster.Security.Admin;
+            string[] words = line.Split(' ');
+            HttpRequestMessage request = new(new(words[0]), new Uri(new(node.Server!.AdminAddresses[0]), words[1]));
+            request.Headers.TryAddWithoutValidation("Cookie", cookie);
+            request.Content = words[0] == "POST"
+                ? JsonContent.Create(new { username = user.UserName, password = user.Password })
+                : null;
+            return http.SendAsync(request);
+        }
+    }
+
     private static async Task<HttpClient> LogInAsync(TestNode node, SaslOptions user)
     {
         SocketsHttpHandler handler = new() { UseProxy = false, Expect100ContinueTimeout = Wait.Timeout };

@@ -75,7 +75,7 @@ public sealed class OwnMessageTests
         Pin(OwnMessages.UserRemoval, new() { User = "u" }, "10100:0000027500010101000000000101000000000000000000");
         Pin(OwnMessages.AcceptLoss, new() { Topic = "t", Executes = true }, "10101:00000274010100");
         Pin(OwnMessages.AcceptLoss.Response, new() { IsBusy = true }, "10101:0000010100");
-        Pin(OwnMessages.UserLogins, new() { User = "u" }, "10100:0000027500000000000000000000000000000000000000000100");
+        PinLogins();
         Pin(OwnMessages.GrowthConsent, true, "10000:01");
         Pin(OwnMessages.WritesDuringMoves, true, "10102:01");
         Pin(OwnMessages.WritesDuringMoves.Response, true, "10102:01");
@@ -160,6 +160,15 @@ public sealed class OwnMessageTests
             new RequestHeader(), 2, new WriteTxnMarkersRequest { UnknownTags = fields }, 1, gatherThreshold: 1);
 
         Assert.Equal((1, frame.Length), (frame.SegmentCount, frame[0].Length));
+    }
+
+    private void PinLogins()
+    {
+        Pin(OwnMessages.UserLogins, new() { User = "u" }, "10100:0000027500000000000000000000000000000000000000000100");
+        Pin(OwnMessages.Logout, new() { Owner = "o", SessionId = "s", StartMs = 7 },
+            "10300:0000026F0273000000000000000700");
+        Pin(OwnMessages.Logout.Response, 258, "10300:0000000000000102");
+        Pin(OwnMessages.AwaitMetadata, [55], "10300:37");
     }
 
     private void PinShares()

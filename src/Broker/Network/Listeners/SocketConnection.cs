@@ -72,6 +72,9 @@ internal sealed class SocketConnection : IResponseSink, IDisposable
 
     public ConnectionContext Context => _pipeline.Connection;
 
+    /// <summary>The API of the oldest request that has started and has no response yet, or null.</summary>
+    public ApiKey? RunningApi => _pipeline.Oldest?.Entry.Key;
+
     /// <summary>The monotonic time of the last receive or send.</summary>
     public long LastActiveMs => Volatile.Read(ref _lastActiveMs);
 

@@ -67,11 +67,14 @@ internal sealed class SocketListener : IAsyncDisposable
     /// <summary>The call that accepts a connection. Tests replace it to fail as other systems do.</summary>
     internal Func<Socket, Task<Socket>> Accept { get; init; } = static listening => listening.AcceptAsync();
 
+    /// <summary>The open connections. Thread-safe.</summary>
+    public IEnumerable<SocketConnection> OpenConnections =>
+        _connections.Values.Select(static entry => entry.Connection);
+
     /// <summary>Returns the connections that are logged in as a principal, or with a token that it has requested.
     /// Thread-safe.</summary>
-    public IEnumerable<SocketConnection> ConnectionsOf(string principal) => _connections.Values
-        .Select(static entry => entry.Connection)
-        .Where(one => one.Context.Principal == principal || one.Context.TokenRequester == principal);
+    public IEnumerable<SocketConnection> ConnectionsOf(string principal) =>
+        OpenConnections.Where(one => one.Context.Principal == principal || one.Context.TokenRequester == principal);
 
     public void Start() =>
         _accepting = Task.WhenAll(new[] { _socket, SecondSocket }.OfType<Socket>().Select(AcceptAsync));

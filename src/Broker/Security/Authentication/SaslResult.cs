@@ -1,3 +1,5 @@
+using KRaftSharp.Broker.Network;
+
 namespace KRaftSharp.Broker.Security.Authentication;
 
 /// <summary>The server's result for one SASL message.</summary>
@@ -12,6 +14,9 @@ internal sealed record SaslResult(
 
     /// <summary>The principal that requested the delegation token.</summary>
     public string? TokenRequester { get; init; }
+
+    /// <summary>Null for other mechanisms than SCRAM.</summary>
+    public ScramLogin? ScramLogin { get; init; }
 
     /// <summary>Returns true if the credential has left the metadata since it was checked.</summary>
     public Func<bool>? IsRevoked { get; init; }

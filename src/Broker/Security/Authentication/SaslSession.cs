@@ -199,6 +199,7 @@ internal sealed class SaslSession(
         connection.Principal = login.Principal!;
         connection.IsTokenAuthenticated |= login.IsToken;
         connection.TokenRequester = login.TokenRequester;
+        connection.ScramLogin = login.ScramLogin;
         Interlocked.Add(ref counts.SuccessfulWithoutReauthentication, canReauthenticate || _hasLoggedIn ? 0 : 1);
         Dispose();
         (_server, _hasLoggedIn, IsOpen) = (null, true, true);

@@ -79,6 +79,7 @@ internal sealed partial class ScramServer(ScramUsers users, string serverNonce) 
         return login with
         {
             Token = Encoding.UTF8.GetBytes($"v={signature}"),
+            ScramLogin = new(first.User, first.IsToken),
             IsRevoked = () => users.Find(first.User, first.IsToken) is null,
         };
     }

@@ -8,7 +8,7 @@ namespace KRaftSharp.Quorum.Controller.Security;
 
 /// <summary>Handles AlterUserScramCredentials (KIP-554, KIP-900). Stores derived keys, not the salted
 /// password.</summary>
-internal sealed class ScramControl(ControllerState state)
+internal sealed class ScramControl(ControllerState state, UserRemovalControl removals)
 {
     public ControllerDecision Alter(AlterUserScramCredentialsRequest request)
     {
@@ -36,7 +36,14 @@ internal sealed class ScramControl(ControllerState state)
             response.Results.Add(new() { User = user, ErrorCode = error.Code, ErrorMessage = error.Message });
         }
 
-        return new ControllerDecision([.. users.Where(changes.ContainsKey).Select(user => changes[user])], response);
+        // The tokens come first. If only a part of the records is committed, the deletion can then be repeated.
+        VersionedRecord[] credentials = [.. users.Where(changes.ContainsKey).Select(user => changes[user])];
+        VersionedRecord[] tokens =
+        [
+            .. credentials.Select(static one => one.Record).OfType<RemoveUserScramCredentialRecord>()
+                .SelectMany(deletion => removals.OnDeletion(deletion.Name)),
+        ];
+        return new ControllerDecision([.. tokens, .. credentials], response, IsAtomic: tokens.Length == 0);
 
         void Add(string user, ApiError error, Func<IMetadataRecord> record)
         {

@@ -9,9 +9,9 @@ namespace KRaftSharp.Quorum.Controller.Security;
 
 /// <summary>Removes the SCRAM credentials and the delegation tokens of a user in one decision.</summary>
 /// <remarks>
-/// <para>The user's open connections outlive the removal. Over one of them, the user could create a new token and log
-/// in again with that. So the controller also bars the user from new tokens for five minutes, in which the sender has
-/// the brokers close those connections.</para>
+/// <para>The user's open connections outlive the removal until the brokers have read it. Over one of them, the user
+/// could create a new token and log in again with that. So the controller also bars the user from new tokens for five
+/// minutes, in which the brokers close those connections.</para>
 /// <para>The bar is not in the metadata, so a newly elected controller does not know it. To cover that case, the sender
 /// repeats its request after the connections are closed. See docs/internals/protocol.md.</para>
 /// </remarks>
@@ -58,14 +58,30 @@ internal sealed class UserRemovalControl(ControllerState state)
         return new ControllerDecision(records, response, IsAtomic: false);
     }
 
+    /// <summary>Returns the records that must accompany the deletion of one credential. If it is the user's last, they
+    /// remove the user's tokens.</summary>
+    public IEnumerable<VersionedRecord> OnDeletion(string user)
+    {
+        if (CredentialsOf(user).Count() > 1)
+        {
+            return [];
+        }
+
+        string principal = $"User:{user}";
+        Bar(user, principal);
+        return TokensOf(principal)[true].Select(DelegationTokenControl.Removal);
+    }
+
+    // The key is true for the tokens that end with the user. Those include the tokens that the user has requested for
+    // another owner, because the user has received their secrets too.
+    private ILookup<bool, string> TokensOf(string principal) => state.Image.DelegationTokens.Tokens.Values
+        .Where(token => token.Involves(principal))
+        .ToLookup(token => token.Owner == principal || token.Requester == principal, token => token.TokenId);
+
     private UserRemovalData Describe(string user, string principal)
     {
         MetadataImage image = state.Image;
-
-        // Remove also the tokens that the user has requested for another owner, because the user has received their
-        // secrets too.
-        ILookup<bool, string> tokens = image.DelegationTokens.Tokens.Values.Where(token => token.Involves(principal))
-            .ToLookup(token => token.Owner == principal || token.Requester == principal, token => token.TokenId);
+        ILookup<bool, string> tokens = TokensOf(principal);
         return new UserRemovalData
         {
             User = user,

@@ -98,9 +98,7 @@ internal sealed class AdminDispatcher(AdminGuard guard, HttpBudget budget, int n
         guard.CheckOrigin(http, route.IsChange);
         AdminCaller caller = route.Role == AdminRole.None ? AdminCaller.Unknown : await guard.AuthenticateAsync(http);
         return caller.Role == AdminRole.None && route.Role != AdminRole.None
-            ? throw new AdminHttpException(401, 40101, guard.Options.HasUsers
-                ? "Authentication is required: a user of the cluster (curl -u), a client certificate or an admin token"
-                : "A valid token is required: Authorization: Bearer ...")
+            ? throw guard.Unauthenticated(http)
             : caller;
     }
 
@@ -211,8 +209,10 @@ internal sealed class AdminDispatcher(AdminGuard guard, HttpBudget budget, int n
         }
 
         var warnings = http.Response.Headers.Warning; // an ignored field may be the cause of the error
+        var cookies = http.Response.Headers.SetCookie; // a logout that has failed still deletes the cookie
         http.Response.Clear();
         http.Response.Headers.Warning = warnings;
+        http.Response.Headers.SetCookie = cookies;
         if (error.Status == 401)
         {
             http.Response.Headers.WWWAuthenticate = offersBasic ? "Basic realm=\"kafka\", Bearer" : "Bearer";

@@ -93,6 +93,13 @@ internal sealed class AdminGuard(AdminOptions options, UserLogins logins, Author
         }
     }
 
+    /// <summary>Returns the error for a request that needs credentials, and has no valid ones.</summary>
+    public AdminHttpException Unauthenticated(HttpContext http) => logins.Sessions.IsInDoubt(http)
+        ? new(503, 50003, "This node has not loaded the logouts yet. Try again, or log in again")
+        : new(401, 40101, options.HasUsers
+            ? "Authentication is required: a user of the cluster (curl -u), a client certificate or an admin token"
+            : "A valid token is required: Authorization: Bearer ...");
+
     public AdminCaller UserOf(HttpContext http, string principal, string method) =>
         new(http, principal, method, authorizer);
 

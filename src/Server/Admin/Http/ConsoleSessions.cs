@@ -1,7 +1,9 @@
 using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
+using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Security;
+using KRaftSharp.Quorum.Metadata;
 using Microsoft.AspNetCore.Http;
 
 namespace KRaftSharp.Server.Admin.Http;
@@ -10,13 +12,13 @@ namespace KRaftSharp.Server.Admin.Http;
 /// as the admin token. So it is valid on every node that has this secret, and ends when the secret changes.
 /// Thread-safe.</summary>
 /// <param name="keysOfUser">Returns the keys that a user's cookie can be signed with.</param>
+/// <param name="logouts">Returns the logouts in the metadata, or null while this node's metadata may be outdated.
+/// </param>
 internal sealed class ConsoleSessions(
     string clusterId, IReadOnlyDictionary<string, AdminRole> tokens,
-    Func<HttpContext, string, IEnumerable<string>> keysOfUser, TimeProvider time)
+    Func<HttpContext, string, IEnumerable<string>> keysOfUser, Func<Logouts?> logouts, TimeProvider time)
 {
-    public const long LifetimeMs = 8 * 3_600_000;
-    public const int MaxPerOwner = 1024;
-    private const long MaxSkewMs = 300_000;
+    public const long LifetimeMs = Logouts.SessionLifetimeMs;
 
     private readonly SessionCookie _cookie = new(clusterId);
     private readonly Lock _lock = new();
@@ -33,7 +35,8 @@ internal sealed class ConsoleSessions(
         lock (_lock)
         {
             Seen seen = SeenOf(owner);
-            session = new(owner, Math.Max(NowMs, seen.EndedUntilMs + 1), RandomNumberGenerator.GetHexString(32));
+            long endedUntilMs = Math.Max(seen.EndedUntilMs, logouts()?.EndedUntilMs(owner.Hash) ?? -1);
+            session = new(owner, Math.Max(NowMs, endedUntilMs + 1), RandomNumberGenerator.GetHexString(32));
             seen.Note(session, isOpen: true);
         }
 
@@ -42,24 +45,31 @@ internal sealed class ConsoleSessions(
     }
 
     /// <summary>Returns the owner of a request's session, or null.</summary>
-    public SessionOwner? Find(HttpContext http) =>
-        _cookie.Read(http).Select(one => Verify(http, one.Value)).OfType<Session>().FirstOrDefault(IsOpen)?.Owner;
+    public SessionOwner? Find(HttpContext http) => SessionsOf(http).FirstOrDefault(IsOpen)?.Owner;
 
-    /// <summary>Logs a browser out by deleting its cookie. This node also rejects any copy of that cookie from now
-    /// on.</summary>
+    /// <summary>True if a request has a session that this node cannot judge, because it has not read the logouts.
+    /// </summary>
+    public bool IsInDoubt(HttpContext http) => logouts() is null && SessionsOf(http).Any(one => !HasSeen(one));
+
+    /// <summary>Returns what the cluster must store to end the sessions of a request on all nodes.</summary>
+    public LogoutData[] LogoutsOf(HttpContext http) => [.. SessionsOf(http).Select(static one => one.ToLogout())];
+
+    /// <summary>Logs a browser out by deleting its cookie. This node also rejects any copy of that cookie at once, even
+    /// if the cluster cannot store the logout.</summary>
     public void End(HttpContext http)
     {
         EndSent(http);
         http.Response.Cookies.Delete(_cookie.NameOf(http));
     }
 
-    /// <summary>Counts the sessions of a user that this node has seen, and that have not expired or ended here.
-    /// </summary>
+    /// <summary>Counts the sessions of a user that this node has seen, and that have not expired or ended.</summary>
     public int CountOf(string user)
     {
         lock (_lock)
         {
-            return _seen.GetValueOrDefault(new(user))?.IsOpen.Count(one => one.Value && IsRecent(one.Key.StartMs)) ?? 0;
+            Logouts? stored = logouts();
+            return _seen.GetValueOrDefault(new(user))?.IsOpen.Count(
+                one => one.Value && IsRecent(one.Key.StartMs) && stored?.Contains(one.Key.ToLogout()) != true) ?? 0;
         }
     }
 
@@ -94,8 +104,26 @@ internal sealed class ConsoleSessions(
         }
     }
 
+    private IEnumerable<Session> SessionsOf(HttpContext http) =>
+        _cookie.Read(http).Select(one => Verify(http, one.Value)).OfType<Session>();
+
+    private bool HasSeen(Session session)
+    {
+        lock (_lock)
+        {
+            return SeenOf(session.Owner).IsOpen.ContainsKey(session);
+        }
+    }
+
     private bool IsOpen(Session session)
     {
+        // A node that cannot join its cluster accepts only the sessions that it has started, so that an operator can
+        // still log in and see the cause.
+        if (logouts()?.Contains(session.ToLogout()) ?? !HasSeen(session))
+        {
+            return false;
+        }
+
         lock (_lock)
         {
             Seen seen = SeenOf(session.Owner);
@@ -131,11 +159,14 @@ internal sealed class ConsoleSessions(
         Encoding.UTF8.GetBytes(
             $"session.{clusterId}.{session.StartMs}.{session.Id}.{session.Owner.Role}.{session.Owner.User}"));
 
-    private bool IsRecent(long startMs) => NowMs - startMs is >= -MaxSkewMs and < LifetimeMs;
+    private bool IsRecent(long startMs) => NowMs - startMs is >= -Logouts.MaxSkewMs and < LifetimeMs;
 
     private Seen SeenOf(SessionOwner owner) => _seen.GetValueOrDefault(owner) ?? (_seen[owner] = new Seen());
 
-    private sealed record Session(SessionOwner Owner, long StartMs, string Id);
+    private sealed record Session(SessionOwner Owner, long StartMs, string Id)
+    {
+        public LogoutData ToLogout() => new() { Owner = Owner.Hash, SessionId = Id, StartMs = StartMs };
+    }
 
     /// <summary>The newest sessions of one owner.</summary>
     private sealed class Seen
@@ -148,7 +179,7 @@ internal sealed class ConsoleSessions(
         public void Note(Session session, bool isOpen)
         {
             IsOpen[session] = isOpen;
-            if (IsOpen.Count > MaxPerOwner)
+            if (IsOpen.Count > Logouts.MaxPerOwner)
             {
                 // Forget the oldest session. If it was logged out, its cookie would become valid again, so end all
                 // sessions that are at least as old.
@@ -161,4 +192,8 @@ internal sealed class ConsoleSessions(
 }
 
 /// <summary>A user of the cluster, or else the holder of a token with this role.</summary>
-internal sealed record SessionOwner(string? User, AdminRole Role = AdminRole.None);
+internal sealed record SessionOwner(string? User, AdminRole Role = AdminRole.None)
+{
+    /// <summary>The owner's name in the metadata, which has a fixed length.</summary>
+    public string Hash => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"{Role}.{User}")), 0, 16);
+}

@@ -6,6 +6,7 @@ using System.Text;
 using KRaftSharp.Broker.Node;
 using KRaftSharp.Broker.Security;
 using KRaftSharp.Protocol.Security;
+using KRaftSharp.Quorum.Metadata;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
@@ -34,8 +35,8 @@ internal sealed class UserLogins(
 
     public NodeSecurity Security => security;
 
-    public ConsoleSessions Sessions =>
-        LazyInitializer.EnsureInitialized(ref field, () => new(node.ClusterId, options.Tokens, SessionKeysOf, time));
+    public ConsoleSessions Sessions => LazyInitializer.EnsureInitialized(
+        ref field, () => new(node.ClusterId, options.Tokens, SessionKeysOf, CurrentLogouts, time));
 
     public static IPAddress AddressOf(HttpContext http) => http.Connection.RemoteIpAddress switch
     {
@@ -112,6 +113,8 @@ internal sealed class UserLogins(
             throw new AdminHttpException(403, 40301, "Passwords are accepted only over HTTPS or from loopback");
         }
     }
+
+    private Logouts? CurrentLogouts() => node.Authorizer.IsCurrent ? new(node.Image.Mirrors) : null;
 
     // Each key that signs a cookie also contains a secret of the nodes. Without it, someone who has a cookie could
     // guess the password offline, and someone who has a copy of the metadata could forge a cookie.

@@ -26,6 +26,10 @@ internal static partial class HostingLogMessages
         "ended the sessions of {Principal}, which {Caller} has removed; closed connections: {Connections}")]
     public static partial void LoginsEnded(ILogger logger, string principal, string caller, int connections);
 
+    [LoggerMessage(4287, LogLevel.Information,
+        "a password or token of {Principal} was deleted; closed connections: {Connections}")]
+    public static partial void CredentialRevoked(ILogger logger, string principal, int connections);
+
     [LoggerMessage(4280, LogLevel.Warning, "node {Node} has not joined the cluster yet: {Cause}")]
     public static partial void NotJoinedYet(ILogger logger, int node, string cause);
 

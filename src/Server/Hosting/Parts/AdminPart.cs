@@ -107,6 +107,7 @@ internal sealed class AdminPart(
         foreach (ListenerKind kind in Enum.GetValues<ListenerKind>())
         {
             own.Serve(kind, OwnMessages.NodeSample, (question, _) => Task.Run(() => SampleAsync(question)));
+            own.Serve(kind, OwnMessages.AwaitMetadata, (digits, _) => ClusterLogout.RespondAsync(node, digits));
         }
 
         foreach (var one in new[] { OwnMessages.MirrorStatus, OwnMessages.MirrorCommand, OwnMessages.MirrorForward })

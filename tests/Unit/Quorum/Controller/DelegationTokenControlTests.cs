@@ -54,6 +54,34 @@ public sealed class DelegationTokenControlTests
         Assert.Equal(left, Tokens);
     }
 
+    [Fact]
+    public void DeleteCredential_OnlyTheLastOne_TakesTheTokensAndBarsNewOnes()
+    {
+        SetPassword(1);
+        SetPassword(2);
+        CreateToken();
+        Call<CreateDelegationTokenResponse>("User:bob", new CreateDelegationTokenRequest());
+
+        DeletePassword(1);
+        Assert.Equal(2, Tokens);
+        DeletePassword(2);
+
+        Assert.Equal("User:bob", Assert.Single(_bench.Image.DelegationTokens.Tokens.Values).Owner);
+        Assert.Equal(ErrorCode.DelegationTokenAuthorizationFailed, CreateToken().ErrorCode);
+
+        void SetPassword(sbyte mechanism) => Alter(new()
+        {
+            Upsertions =
+                [new() { Name = "alice", Mechanism = mechanism, Iterations = 4096, SaltedPassword = new byte[1] }],
+        });
+
+        void DeletePassword(sbyte mechanism) =>
+            Alter(new() { Deletions = [new() { Name = "alice", Mechanism = mechanism }] });
+
+        void Alter(AlterUserScramCredentialsRequest request) => Assert.Equal(
+            ErrorCode.None, Call<AlterUserScramCredentialsResponse>("User:admin", request).Results[0].ErrorCode);
+    }
+
     private CreateDelegationTokenResponse CreateToken() =>
         Call<CreateDelegationTokenResponse>(Alice, new CreateDelegationTokenRequest());
 

@@ -1,4 +1,6 @@
+using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Protocol.Primitives;
+using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Server.Admin.Http;
 using Microsoft.AspNetCore.Http;
 
@@ -10,6 +12,8 @@ public sealed class ConsoleSessionsTests
     private static readonly SessionOwner Eve = new("eve");
 
     private readonly ManualTime _time = new();
+    private MirrorsImage _stored = MirrorsImage.Empty;
+    private bool _isCurrent = true;
 
     [Fact]
     public void Session_OnAnotherNode_NeedsTheSameClusterSecretAndRole()
@@ -39,7 +43,7 @@ public sealed class ConsoleSessionsTests
         ConsoleSessions node = Node();
         (string user, string ended) = (LogIn(node, Eve), LogIn(Node(), Reader));
         node.End(With(ended));
-        for (int i = 0; i <= ConsoleSessions.MaxPerOwner; i++)
+        for (int i = 0; i <= Logouts.MaxPerOwner; i++)
         {
             _time.Advance(1);
             LogIn(node, Reader);
@@ -47,6 +51,60 @@ public sealed class ConsoleSessionsTests
 
         Assert.Null(node.Find(With(ended)));
         Assert.Equal(Eve, node.Find(With(user)));
+    }
+
+    [Fact]
+    public void Logout_Stored_HoldsOnEachNode_AndEndsNoOtherSession()
+    {
+        ConsoleSessions node = Node();
+        (string ended, string other) = (LogIn(node, Eve), LogIn(node, Eve));
+
+        Store(ended);
+
+        Assert.All([node, Node()], one => Assert.Null(one.Find(With(ended))));
+        Assert.Equal(Eve, Node().Find(With(other)));
+        Assert.Equal(1, node.CountOf("eve"));
+        Assert.Empty(new Logouts(_stored).Add(Node().LogoutsOf(With(ended))[0], _time.NowMs));
+    }
+
+    [Fact]
+    public void Logouts_MoreThanAnOwnerMayStore_AllHold_AndEndNoLaterSessionOrOtherOwner()
+    {
+        string user = LogIn(Node(), Eve);
+        string[] ended = [.. Enumerable.Range(0, Logouts.MaxPerOwner + 2).Select(_ => LogIn(Node(), Reader))];
+
+        Array.ForEach(ended, Store);
+
+        Assert.Equal(Logouts.MaxPerOwner + 1, _stored.Values.Count);
+        Assert.All(ended, cookie => Assert.Null(Node().Find(With(cookie))));
+        Assert.Equal((Eve, Reader), (Node().Find(With(user)), Node().Find(With(LogIn(Node(), Reader)))));
+    }
+
+    [Theory]
+    [InlineData(0, 2)]
+    [InlineData(1, 1)]
+    public void Logout_OfASessionThatHasExpiredOnAllClocks_LeavesTheMetadata(long lateMs, int kept)
+    {
+        Store(LogIn(Node(), Eve));
+        _time.Advance(Logouts.SessionLifetimeMs + Logouts.MaxSkewMs + lateMs);
+
+        Store(LogIn(Node(), Reader));
+
+        Assert.Equal(kept, _stored.Values.Count);
+    }
+
+    [Fact]
+    public void Session_AtANodeWithOutdatedMetadata_CountsOnlyIfItBeganThere()
+    {
+        (ConsoleSessions node, string earlier) = (Node(), LogIn(Node(), Reader));
+        _isCurrent = false;
+        string own = LogIn(node, Reader);
+
+        Assert.Equal((null, Reader), (node.Find(With(earlier)), node.Find(With(own))));
+        Assert.Equal((true, false), (node.IsInDoubt(With(earlier)), node.IsInDoubt(With(own))));
+        _isCurrent = true;
+        Assert.False(node.IsInDoubt(With(earlier)));
+        Assert.Equal(Reader, node.Find(With(earlier)));
     }
 
     [Fact]
@@ -87,5 +145,12 @@ public sealed class ConsoleSessionsTests
     private static DefaultHttpContext With(string cookie) => new() { Request = { Headers = { Cookie = cookie } } };
 
     private ConsoleSessions Node(string cluster = "one", string secret = "secret", AdminRole role = AdminRole.Reader) =>
-        new(cluster, new Dictionary<string, AdminRole> { [secret] = role }, (_, _) => [secret], _time);
+        new(cluster, new Dictionary<string, AdminRole> { [secret] = role }, (_, _) => [secret],
+            () => _isCurrent ? new(_stored) : null, _time);
+
+    private void Store(string cookie)
+    {
+        LogoutData session = Assert.Single(Node().LogoutsOf(With(cookie)));
+        new Logouts(_stored).Add(session, _time.NowMs).ForEach(one => _stored = _stored.With(one.Key, one.Value));
+    }
 }

@@ -1,10 +1,13 @@
 using System.Net;
 using System.Reflection;
 using KRaftSharp.Broker.Security.Authorization;
+using KRaftSharp.Protocol.Messages;
+using KRaftSharp.Protocol.Scheduling;
 using KRaftSharp.Quorum.Acls;
 using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Server.Admin.Http;
 using KRaftSharp.Server.Admin.Json;
+using KRaftSharp.Server.Admin.Peers;
 using KRaftSharp.Server.Admin.Services;
 using KRaftSharp.Server.Admin.V3;
 
@@ -19,13 +22,15 @@ internal sealed class SessionRoutes(AdminServices services)
     private static readonly string Version = typeof(SessionRoutes).Assembly
         .GetCustomAttribute<AssemblyInformationalVersionAttribute>()!.InformationalVersion.Split('+')[0];
 
+    private ClusterLogout Logout => new(services.Node, services.Time);
+
     public IEnumerable<AdminRoute> Routes =>
     [
         new("GET", Path, Right.Open, "The caller, its cluster permissions, and the ways to authenticate.", ShowAsync)
         { Response = SecurityJson.Default.SessionData },
         new("POST", Path, Right.Open, "Exchanges a user's password or an admin token for a session cookie.", LogInAsync)
         { Body = SecurityJson.Default.LoginBody, Response = SecurityJson.Default.SessionData },
-        new("DELETE", Path, Right.Open, "Logs out.", LogOut) { Success = 204 },
+        new("DELETE", Path, Right.Open, "Ends the session on all nodes.", LogOutAsync) { Success = 204 },
         new("GET", "/v1/acls/check", Right.DescribeCluster, "The authorizer's decision for one operation.", Check)
         {
             Response = SecurityJson.Default.AclCheckData,
@@ -50,19 +55,30 @@ internal sealed class SessionRoutes(AdminServices services)
     {
         LoginBody body = await call.ParseAsync(
             await call.ReadBytesAsync(MaxLoginBytes), SecurityJson.Default.LoginBody, call.Budget.Memory);
-        return Describe(call, body switch
+        AdminCaller caller = body switch
         {
             { Username: { } user, Password: { } password, Token: null } => services.Guard.UserOf(
                 call.Http, await services.Logins.LogInAsync(call.Http, user, password), "password"),
             { Username: null, Password: null, Token: { } token } => services.Guard.LogIn(call.Http, token),
             _ => throw AdminHttpException.BadRequest("Send either username and password, or token"),
-        });
+        };
+
+        // The new session replaces those of the request. A login must work without a controller, so it does not wait.
+        Task.WhenAll(services.Logins.Sessions.LogoutsOf(call.Http).Select(Logout.StoreAsync))
+            .OwnedBy(services.Node.Environment.OnFatalError);
+        return Describe(call, caller);
     }
 
-    private ValueTask<AdminResponse> LogOut(AdminCall call)
+    private async ValueTask<AdminResponse> LogOutAsync(AdminCall call)
     {
+        LogoutData[] sessions = services.Logins.Sessions.LogoutsOf(call.Http);
         services.Logins.Sessions.End(call.Http);
-        return new(AdminResponse.NoContent);
+        string?[] failures = await Task.WhenAll(sessions.Select(Logout.StoreAsync));
+        return failures.OfType<string>().FirstOrDefault() is { } cause
+            ? throw AdminHttpException.Outage(
+                $"The session has ended only in this browser and on this node, because {cause}. To end a copy of its "
+                + "cookie everywhere, change the password or token")
+            : AdminResponse.NoContent;
     }
 
     private AdminResponse Describe(AdminCall call, AdminCaller caller) => AdminResponse.Ok(

@@ -23,7 +23,8 @@ internal sealed class UserRoutes(AdminServices services)
             "Creates a user or sets its password, by default for both SCRAM mechanisms.", SetAsync)
         { Body = SecurityJson.Default.PasswordBody, Success = 204, Query = [AdminQuery.DryRun] },
         new("DELETE", "/v1/users/{name}", Right.AlterCluster,
-            "Deletes the credentials of a user. Its connections, tokens and ACLs remain.", DeleteAsync)
+            "Deletes the credentials of a user. Its logins and tokens end with the last one. Its ACLs remain.",
+            DeleteAsync)
         {
             Success = 204,
             Query =

@@ -23,6 +23,7 @@ const PHASES = { Copying: 'is a read-only copy', Held: 'is compared with its sou
 const MIRROR_KEYS = {
   file: ([node], isSet) => `The controller ${isSet ? 'noted' : 'forgot'} the settings in the file of ${
     node === 'controller' ? 'the active controller' : `broker ${node}`}`,
+  logout: (_, isSet) => isSet ? 'A session of the console was logged out' : 'The note of an old logout was removed',
   definition: ([name], isSet) => `Mirror ${name} was ${isSet ? 'created or changed' : 'deleted'}`,
   login: ([name], isSet) => `Mirror ${name}: its credentials were ${isSet ? 'stored' : 'removed'}`,
   note: ([name, kind], isSet) => `Mirror ${name}: a note (${kind}) was ${isSet ? 'stored' : 'removed'}`,

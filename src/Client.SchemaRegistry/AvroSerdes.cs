@@ -27,13 +27,13 @@ public static class AvroSerdes
     /// <summary>Creates a deserializer that converts data of any compatible schema to a generated class.</summary>
     public static SchemaDeserializer<T> Deserializer<T>(SchemaRegistryClient registry)
         where T : ISpecificRecord, new() =>
-            Create<T>(registry, writer => AvroLogicalValues.SpecificReader<T>(writer, new T().Schema));
+            Create(registry, new T().Schema, AvroLogicalValues.SpecificReader<T>);
 
     /// <summary>Creates a deserializer for generic records.</summary>
     /// <param name="readerSchema">The schema of the results. Default: that of the writer.</param>
     public static SchemaDeserializer<GenericRecord> GenericDeserializer(
         SchemaRegistryClient registry, RecordSchema? readerSchema = null) =>
-        Create<GenericRecord>(registry, writer => AvroLogicalValues.GenericReader(writer, readerSchema ?? writer));
+        Create(registry, readerSchema, AvroLogicalValues.GenericReader);
 
     private static async Task<SchemaSerializer<T>> CreateAsync<T>(
         SchemaRegistryClient registry, SchemaSerializerOptions options, DatumWriter<T> writer,
@@ -51,10 +51,12 @@ public static class AvroSerdes
     }
 
     private static SchemaDeserializer<T> Create<T>(
-        SchemaRegistryClient registry, Func<Schema, DatumReader<T>> create) =>
+        SchemaRegistryClient registry, Schema? readerSchema, Func<Schema, Schema, DatumReader<T>> create) =>
         new(registry, SchemaType.Avro, schema =>
         {
-            DatumReader<T> reader = create(Schema.Parse(schema.Format(SchemaFormat.Resolved)));
+            string text = schema.Format(SchemaFormat.Resolved)!;
+            Schema writer = readerSchema is null ? Schema.Parse(text) : AvroWriterSchema.For(readerSchema, text);
+            DatumReader<T> reader = create(writer, readerSchema ?? writer);
             return (payload, _) => reader.Read(default!, new BinaryDecoder(new MemoryStream(payload.ToArray())));
         });
 }

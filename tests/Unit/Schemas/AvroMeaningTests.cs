@@ -91,12 +91,14 @@ public sealed class AvroMeaningTests
     [InlineData("int date", "1000", "int time-millis", null)]
     [InlineData("long cents", "1000", "long timestamp-millis", null)]
     [InlineData("long cents", "1000", "long pence", "1000")]
+    [InlineData("long", "1000", "long timestamp-millis", "01/01/1970 00:00:01")]
+    [InlineData("long timestamp-millis", "1000", "long", "1000")]
+    [InlineData("int date", "1000", "long", "1000")]
     public void Read_AnotherLogicalType_KeepsTheValueOrFails(string writer, string json, string reader, string? wanted)
     {
         string written = RecordOf($"['null',{TypeOf(writer)}]");
         byte[] bytes = SampleSchemas.Encode(SampleSchemas.Parse("AVRO", written), $"{{\"amount\":{json}}}");
-        DatumReader<GenericRecord> records =
-            AvroLogicalValues.GenericReader(SchemaOf(written), SchemaOf(RecordOf($"['null',{TypeOf(reader)}]")));
+        DatumReader<GenericRecord> records = ReaderOf(written, RecordOf($"['null',{TypeOf(reader)}]"));
 
         if (wanted is null)
         {
@@ -110,7 +112,27 @@ public sealed class AvroMeaningTests
         object Read() => records.Read(null!, new BinaryDecoder(new MemoryStream(bytes)))["amount"];
     }
 
-    private static Schema SchemaOf(string text) => Schema.Parse(text.Replace('\'', '"'));
+    [Fact]
+    public void Read_LogicalTypeAddedDeepInside_GivesThatType()
+    {
+        const string Place = "[{'type':'record','name':'Other','fields':[]},{'type':'record','name':'Inner','fields':"
+            + "[{'name':'at','type':{'type':'array','items':{'type':'map','values':@}}}#]}]";
+        string written = RecordOf(Place.Replace("@", "'long'").Replace("#", ",{'name':'old','type':'int'}"));
+        string wanted = RecordOf(Place.Replace("@", TypeOf("long timestamp-millis")).Replace("#", ""));
+        byte[] bytes = SampleSchemas.Encode(
+            SampleSchemas.Parse("AVRO", written), """{"amount":{"Inner":{"at":[{"k":0}],"old":1}}}""");
+
+        GenericRecord read = ReaderOf(written, wanted).Read(null!, new BinaryDecoder(new MemoryStream(bytes)));
+
+        var times = (IDictionary<string, object>)((object[])((GenericRecord)read["amount"])["at"])[0];
+        Assert.Equal(DateTime.UnixEpoch, times["k"]);
+    }
+
+    private static DatumReader<GenericRecord> ReaderOf(string writer, string reader)
+    {
+        Schema wanted = Schema.Parse(reader.Replace('\'', '"'));
+        return AvroLogicalValues.GenericReader(AvroWriterSchema.For(wanted, writer.Replace('\'', '"')), wanted);
+    }
 
     private static IReadOnlyList<string> Check(string writer, string reader) =>
         SampleSchemas.Parse("AVRO", RecordOf(reader))

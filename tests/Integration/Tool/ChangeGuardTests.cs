@@ -162,7 +162,7 @@ public sealed class ChangeGuardTests(SecureFixture node) : IClassFixture<SecureF
     [InlineData("POST", "~/topics", """{"topic_name":"__share_group_state"}""", "is an internal topic")]
     [InlineData("DELETE", "~/topics/classified", "", "'classified' and its 1 record.")]
     [InlineData("POST", "/v1/quotas:alter", """{"entity":{"user":"é*"},"values":{"request_percentage":1}}""", "u00e9")]
-    [InlineData("PUT", "~/broker-configs/retention.ms", """{"value":"1d"}""", "Did you mean 'log.retention.ms'?")]
+    [InlineData("PUT", "~/broker-configs/retention.bytes", """{"value":"9"}""", "mean 'log.retention.bytes'?")]
     [InlineData("DELETE", "~/topics/classified/configs/segment.ms", "", "Nothing to reset")]
     [InlineData("DELETE", "/v1/topics/classified/records", "", "deletes up to 1 record")]
     public async Task Route_WithAnUnexpectedEffect_WarnsInAHeader(string method, string path, string body, string text)

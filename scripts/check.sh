@@ -20,9 +20,8 @@
 #   efcore            the outbox and the inbox with a later EF Core than they are built for
 #   lint              shellcheck for the scripts, and the TypeScript compiler for the console's JavaScript
 #   advisories        fails if a package that we use has a security advisory
-#   layers            prints the directories of each project in the order of their dependencies (also called rooms)
+#   layers            prints the directories of each project in the order of their dependencies
 set -euo pipefail
 # shellcheck source=scripts/lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/lib/common.sh"
-if [ "${1:-}" = rooms ]; then set -- layers "${@:2}"; fi
 dispatch check "$@"

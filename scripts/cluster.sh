@@ -31,13 +31,12 @@ source "$(dirname "${BASH_SOURCE[0]}")/lib/common.sh"
 export KRAFTSHARP_DATA=${KRAFTSHARP_DATA:-$root/data}
 flags=() kafka='' native='' node_id=''
 
-has_dev() { grep -qs '^src/Cli/Dev/' "$artifacts/$1/.sources"; }
-
 # Builds only if there is no tool, so that sources with errors cannot keep a cluster from stopping.
 choose_any_tool() {
-  if has_dev native && { [ -f "$KRAFTSHARP_DATA/native" ] || ! has_dev tool; }; then
-    tool_command=("$artifacts/native/kraftsharp")
-  elif has_dev tool; then
+  local tool=$artifacts/tool/kraftsharp.dll binary=$artifacts/native/kraftsharp
+  if [ -f "$binary" ] && { [ -f "$KRAFTSHARP_DATA/native" ] || [ ! -f "$tool" ]; }; then
+    tool_command=("$binary")
+  elif [ -f "$tool" ]; then
     choose_built_tool
   else
     build_tool

@@ -12,13 +12,14 @@ public sealed record DecodedRecord(int Id, string Type, string Subject, int Vers
     /// <summary>A hash of the schema, which unlike the id is the same in every registry.</summary>
     public Guid Guid { get; init; }
 
-    public bool IsProtobuf { get; init; }
-
     /// <summary>The contents of the parts that are only bytes, such as the value of a Protobuf Any.</summary>
     public IReadOnlyList<byte[]> Bytes { get; init; } = [];
 
     /// <summary>True if the record has a date or time of Avro, or Protobuf's Timestamp.</summary>
     public bool HasDates { get; init; }
+
+    /// <summary>True if the record has another well-known type of Protobuf, such as a wrapper or a Struct.</summary>
+    public bool HasShortForms { get; init; }
 }
 
 /// <summary>Decodes keys and values in the registry's wire format. Thread-safe.</summary>
@@ -52,7 +53,7 @@ public sealed class RecordDecoder
     /// <summary>Returns null if the bytes name no known schema, do not match it, or exceed a limit.</summary>
     /// <param name="check">Runs after about 50 microseconds of work. It may pause the work, or throw to end it.</param>
     /// <param name="withDefaults">True to show the fields that Protobuf leaves out, unless they exceed a limit.</param>
-    /// <param name="withDates">True to show dates and times as text.</param>
+    /// <param name="withDates">True to show dates as text, and Protobuf's well-known types in short form.</param>
     public DecodedRecord? Decode(
         string topic, bool isKey, ReadOnlySpan<byte> bytes, ReadOnlySpan<byte> idHeader, Action? check = null,
         bool withDefaults = false, bool withDates = false)
@@ -79,9 +80,9 @@ public sealed class RecordDecoder
             return new(version.Id, version.Content.Type, version.Subject, version.Version, json.Written.ToArray())
             {
                 Guid = version.Guid,
-                IsProtobuf = known.IsProtobuf,
                 Bytes = fields,
                 HasDates = json.HasDates,
+                HasShortForms = json.HasShortForms,
             };
         }
         catch (LimitException) when (withDefaults && known.IsProtobuf)

@@ -15,7 +15,7 @@ internal static class SchemaCodec
     /// </param>
     /// <param name="withDefaults">True to show the fields that Protobuf leaves out of the bytes, such as a false.
     /// </param>
-    /// <param name="withDates">True to show dates and times as text.</param>
+    /// <param name="withDates">True to show dates as text, and Protobuf's well-known types in short form.</param>
     public static void Decode(
         ParsedSchema schema, ReadOnlySpan<byte> data, ReadOnlySpan<byte> header, JsonOutput output, bool withDefaults,
         WorkLimit? limit = null, bool withDates = false)

@@ -110,7 +110,7 @@ internal static class ClusterCommand
     private static Command LogDirs(ClusterOptions options)
     {
         Option<int[]> brokers = new("--broker") { Description = "Only this broker; repeatable" };
-        Option<bool> replicas = new("--replicas") { Description = "Show each replica and its size" };
+        Option<bool> replicas = new("--replicas") { Description = "Show each replica and its size, largest first" };
         Command dirs = new("log-dirs", "Show the log directories of brokers and their usage") { brokers, replicas };
         return dirs.Run(options, async (context, admin, cancellation) =>
         {
@@ -123,8 +123,7 @@ internal static class ClusterCommand
                 orderby one.Key
                 from dir in one.Value
                 select (one.Key, dir);
-            context.Screen.Show(
-                context.Value(replicas) ? ReplicasOf(found, context.Screen.IsForPerson) : DirsOf(found));
+            context.Screen.Show(context.Value(replicas) ? ReplicasOf(found) : DirsOf(found));
         });
     }
 
@@ -143,12 +142,12 @@ internal static class ClusterCommand
         return report;
     }
 
-    private static Report ReplicasOf(IEnumerable<(int Broker, LogDirDescription Dir)> found, bool largestFirst)
+    private static Report ReplicasOf(IEnumerable<(int Broker, LogDirDescription Dir)> found)
     {
         Report report = new("broker", "partition", "size", "lag", "future", "folder");
         foreach ((int broker, LogDirDescription dir) in found)
         {
-            foreach (LogDirReplica replica in dir.Replicas.OrderByDescending(one => largestFirst ? one.SizeBytes : 0)
+            foreach (LogDirReplica replica in dir.Replicas.OrderByDescending(one => one.SizeBytes)
                 .ThenBy(one => one.Partition.Topic, StringComparer.Ordinal).ThenBy(one => one.Partition.Partition))
             {
                 report.Add(

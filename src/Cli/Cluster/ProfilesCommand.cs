@@ -1,7 +1,9 @@
 using System.CommandLine;
 using System.Text.RegularExpressions;
+using KRaftSharp.Cli.Input;
 using KRaftSharp.Cli.Output;
 using KRaftSharp.Client;
+using KRaftSharp.Client.Configuration;
 
 namespace KRaftSharp.Cli.Cluster;
 
@@ -21,7 +23,9 @@ internal static partial class ProfilesCommand
     private static Command Set(ClusterOptions options)
     {
         Argument<string> name = NameArgument<string>(options);
-        Option<string?> servers = Part("--bootstrap-server", "servers", "Brokers as comma-separated host:port", "-b");
+        Option<string?> servers = Part(
+            "--bootstrap-server", "servers",
+            "Brokers as comma-separated host:port (default for a new profile: those of --command-config)", "-b");
         Option<string?> config = Part("--command-config", "file", "Client properties file; only its path is stored");
         Option<string?> admin = Part("--admin", "urls", "Admin endpoint URLs (default: from the brokers' settings)");
         Option<string?> registry = Part("--registry", "urls", "Registry URLs (default: from the brokers' settings)");
@@ -34,15 +38,17 @@ internal static partial class ProfilesCommand
             string key = context.Required(name);
             Usage.RejectIf(!Name().IsMatch(key), "a profile's name has only letters, digits, '.', '_' and '-'");
             Profile? old = file.Profiles.FirstOrDefault(one => one.Name == key);
-            string brokers = Merge(servers, old?.BootstrapServer)
-                ?? throw new ArgumentException("a profile needs the address of a broker: add -b HOST:PORT");
-            Array.ForEach(brokers.Split(',', StringSplitOptions.RemoveEmptyEntries), one => BrokerAddress.Parse(one));
             Usage.RejectIf(
                 context.Value(config) is { Length: > 0 } given && !File.Exists(given),
                 $"there is no file {context.Value(config)}");
+            string? path = Merge(config, old?.CommandConfig);
+            string brokers = Merge(servers, old?.BootstrapServer) ?? ServersOf(context, path)
+                ?? throw new ArgumentException("a profile needs the address of a broker: add -b HOST:PORT, or a "
+                    + "--command-config with bootstrap.servers");
+            Array.ForEach(brokers.Split(',', StringSplitOptions.RemoveEmptyEntries), one => BrokerAddress.Parse(one));
             Profile profile = new(key, brokers)
             {
-                CommandConfig = Merge(config, old?.CommandConfig) is { } path ? Path.GetFullPath(path) : null,
+                CommandConfig = path is null ? null : Path.GetFullPath(path),
                 Admin = Merge(admin, old?.Admin),
                 Registry = Merge(registry, old?.Registry),
             };
@@ -53,6 +59,12 @@ internal static partial class ProfilesCommand
                 (context.Value(option) ?? before) is { Length: > 0 } value ? value : null;
         });
     }
+
+    private static string? ServersOf(ToolContext context, string? path) => path is null
+        ? null
+        : PropertyFile.Parse(PropertyWarnings.Read(path, context.Warn))
+            .Where(one => one.Key == "bootstrap.servers").Select(one => one.Value.Trim())
+            .LastOrDefault(servers => servers.Length > 0);
 
     private static Command List(ClusterOptions options) => new Command("list", "List the profiles").Run(
         options, (context, _) =>

@@ -110,7 +110,9 @@ internal static class GroupsDescribeCommand
     {
         bool isForPerson = screen.IsForPerson;
         Dictionary<string, string> clients = ClientNames(group);
-        string position = isForPerson && group.Type == GroupType.Share ? "start offset" : "committed";
+
+        // In JSON, the groups of all types have the same fields.
+        string position = !screen.IsJson && group.Type == GroupType.Share ? "start offset" : "committed";
         Report offsets = new("topic", "partition", position, "log end", "lag", isForPerson ? "client" : "member")
         {
             Heading = ["topic"],
@@ -137,7 +139,7 @@ internal static class GroupsDescribeCommand
         {
             members.Add(
                 member.Id, isForPerson && member.InstanceId is null ? clients[member.Id] : member.ClientId,
-                isForPerson ? member.Host.TrimStart('/') : member.Host, member.InstanceId, Cell.Known(member.Epoch),
+                member.Host.TrimStart('/'), member.InstanceId, Cell.Known(member.Epoch),
                 (string[])[.. member.Assignment.GroupBy(partition => partition.Topic).Select(
                     topic => $"{topic.Key}:{string.Join(',', topic.Select(one => one.Partition).Order())}")]);
         }

@@ -112,9 +112,9 @@ internal static class OffsetFile
             Columns columns = new(
                 separator, cells.Count, names.FindIndex(name => name.Contains("group", StringComparison.Ordinal)),
                 Find("topic", "topicname"), Find("partition", "partitionid"),
-                Find("newoffset", "offset", "currentoffset", "committed"))
+                Find("newoffset", "offset", "currentoffset", "committed", "startoffset"))
             {
-                IsDescription = names.Contains("committed") && names.Contains("logend"),
+                IsDescription = Find("committed", "startoffset") >= 0 && names.Contains("logend"),
             };
             return columns is { Topic: >= 0, Partition: >= 0, Offset: >= 0 } ? columns : null;
 

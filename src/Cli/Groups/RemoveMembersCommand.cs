@@ -43,7 +43,8 @@ internal static class RemoveMembersCommand
                 changes.Add(result, $"removed {name} from group {group}", ("member", name), ("group", group));
             }
 
-            if (changes.Failures.Any(one => one.Error is ErrorCode.UnknownMemberId or ErrorCode.GroupIdNotFound))
+            if (changes.Failures(merges: false)
+                .Any(one => one.Error is ErrorCode.UnknownMemberId or ErrorCode.GroupIdNotFound))
             {
                 await new ChangeFacts(context, admin, cancellation).ExplainMissAsync(group);
             }

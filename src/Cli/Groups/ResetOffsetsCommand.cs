@@ -20,6 +20,8 @@ internal sealed class ResetOffsetsCommand(ClusterOptions options)
 
     private readonly OffsetTargetOptions _target = new();
 
+    private readonly Confirmation _confirmation = new();
+
     public static Command Create(ClusterOptions options)
     {
         ResetOffsetsCommand reset = new(options);
@@ -28,6 +30,7 @@ internal sealed class ResetOffsetsCommand(ClusterOptions options)
             reset._group, reset._partitions, reset._execute,
         };
         reset._target.AddTo(command);
+        command.Add(reset._confirmation.Yes);
         reset._group.CompleteWith(Completions.Groups(options));
         command.Run(options, reset.RunAsync);
         return command;
@@ -58,7 +61,8 @@ internal sealed class ResetOffsetsCommand(ClusterOptions options)
                 : ToolException.Of(error);
         }
 
-        Confirmation.Tell(context, plan.Effects);
+        bool execute = context.Value(_execute);
+        await _confirmation.ReviewAsync(context, plan.Effects, isDryRun: !execute, cancellation);
         if (request is { Offsets: { } file, Topics: null }
             && plan.Before.Keys.Except(file.Keys).ToArray() is [_, ..] lacking)
         {
@@ -67,7 +71,6 @@ internal sealed class ResetOffsetsCommand(ClusterOptions options)
         }
 
         Dictionary<TopicPartition, long> target = new(plan.After);
-        bool execute = context.Value(_execute);
         IReadOnlyDictionary<TopicPartition, Outcome>? results = execute
             ? await ApplyAsync(admin, group, await facts.IsShareAsync(group), target, cancellation)
             : null;

@@ -14,10 +14,7 @@ internal sealed class Screen(ToolConfiguration configuration, OutputFormat forma
 
     public bool IsTerminal => configuration.IsOutputTerminal;
 
-    /// <summary>
-    /// True for text on a terminal. Scripts read all other output, so the rows and columns of that output must not
-    /// change between releases.
-    /// </summary>
+    /// <summary>True for text on a terminal, which gets notes and wrapped lines that would disturb a script.</summary>
     public bool IsForPerson => IsTerminal && format == OutputFormat.Text;
 
     public void Show(Report report)

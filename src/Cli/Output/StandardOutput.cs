@@ -2,12 +2,23 @@ using System.Runtime.InteropServices;
 
 namespace KRaftSharp.Cli.Output;
 
-/// <summary>Detects that the reader of the standard output has ended, as <c>head</c> does.</summary>
+/// <summary>Watches the reader of the standard output, which can end early, as <c>head</c> does.</summary>
 /// <remarks>.NET ignores SIGPIPE, and its console stream ignores EPIPE.</remarks>
 internal static partial class StandardOutput
 {
     private const short PollOut = 0x4;
     private const short PollErrorOrHangUp = 0x8 | 0x10;
+    private const nuint BytesToRead = 0x541B; // FIONREAD
+
+    /// <summary>False for a terminal. Only Linux also tells a file from a pipe.</summary>
+    public static bool MayBePipe => OperatingSystem.IsLinux()
+        ? new FileInfo("/proc/self/fd/1").LinkTarget?.StartsWith("pipe:", StringComparison.Ordinal) == true
+        : Console.IsOutputRedirected;
+
+    /// <summary>Returns the bytes in the pipe that its reader has not taken. Only Linux tells them to the writer.
+    /// </summary>
+    public static int CountUnread() =>
+        OperatingSystem.IsLinux() && Control(1, BytesToRead, out int count) == 0 ? count : 0;
 
     public static bool IsClosed()
     {
@@ -19,6 +30,9 @@ internal static partial class StandardOutput
 
     [LibraryImport("libc", EntryPoint = "poll")]
     private static partial int Poll(ref PollEntry entry, nuint count, int timeoutMs);
+
+    [LibraryImport("libc", EntryPoint = "ioctl")]
+    private static partial int Control(int descriptor, nuint request, out int result);
 
     [StructLayout(LayoutKind.Sequential)]
     private struct PollEntry

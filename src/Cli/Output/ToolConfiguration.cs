@@ -17,6 +17,10 @@ internal sealed class ToolConfiguration : InvocationConfiguration
 
     public Func<bool> IsOutputClosed { get; init; } = static () => false;
 
+    /// <summary>Counts the bytes of the output that its reader has not taken yet; null if the output is no pipe.
+    /// </summary>
+    public Func<int>? CountUnreadOutput { get; init; }
+
     public bool IsInputTerminal { get; init; }
 
     /// <summary>Reads a key from the terminal without echo.</summary>
@@ -46,6 +50,7 @@ internal sealed class ToolConfiguration : InvocationConfiguration
         PeekAtInput = StandardInput.Peek,
         OutputStream = Console.OpenStandardOutput(),
         IsOutputClosed = StandardOutput.IsClosed,
+        CountUnreadOutput = StandardOutput.MayBePipe ? StandardOutput.CountUnread : null,
         IsInputTerminal = !Console.IsInputRedirected,
         ReadKey = static () => Console.ReadKey(intercept: true),
         IsOutputTerminal = !Console.IsOutputRedirected,

@@ -37,11 +37,7 @@ internal sealed class Confirmation
             context.Warn($"warning: {text}");
         }
 
-        return new ChangeReport
-        {
-            Unchanged = all.Select(effect => effect.Item).OfType<object>().ToHashSet(),
-            IsForPerson = context.Screen.IsTerminal,
-        };
+        return new ChangeReport { Unchanged = all.Select(effect => effect.Item).OfType<object>().ToHashSet() };
     }
 
     /// <summary>Like <see cref="Tell"/>. On a terminal it then asks before a loss (of data that the request names) or a

@@ -11,7 +11,7 @@ internal static class Hints
     public const string Health = "'kraftsharp cluster health' shows the nodes and partitions in trouble";
 
     public const string CopyTopic = "create a new topic, and copy the records with 'kraftsharp consume OLD "
-        + "--from-beginning --until-end --isolation-level read_committed --format json | kraftsharp produce NEW "
+        + "--from-beginning --until-end --format json | kraftsharp produce NEW "
         + "--format json --partitioner murmur2' (crc32 if the producers use librdkafka)";
 
     /// <summary>The hint for a timeout in a cluster that has responded to the command.</summary>

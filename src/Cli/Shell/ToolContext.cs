@@ -162,9 +162,13 @@ internal sealed class ToolContext(ParseResult arguments, ClusterOptions options,
     public int Finish(ChangeReport changes)
     {
         Screen.Show(changes);
-        foreach ((string message, ErrorCode error, string? hint) in changes.Failures)
+
+        // Programs read the errors in JSON, so there each item has its own, with its hint.
+        HashSet<string?> told = [];
+        foreach ((string message, ErrorCode error, string? own) in changes.Failures(merges: !Screen.IsJson))
         {
-            CommandErrors.PrintError(this, message, error, hint ?? Hints.For(error, message, Servers));
+            string? hint = own ?? Hints.For(error, message, Servers);
+            CommandErrors.PrintError(this, message, error, told.Add(hint) || Screen.IsJson ? hint : null);
             ExitCode = CommandErrors.Failed;
         }
 

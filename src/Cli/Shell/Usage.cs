@@ -4,7 +4,6 @@ using System.CommandLine.Invocation;
 using System.CommandLine.Parsing;
 using System.Diagnostics.CodeAnalysis;
 using KRaftSharp.Cli.Output;
-using KRaftSharp.Operations.Effects;
 
 namespace KRaftSharp.Cli;
 
@@ -32,7 +31,7 @@ internal static class Usage
             return Task.FromResult(CommandErrors.UsageError);
         }
 
-        string path = PathOf(parsed.CommandResult);
+        string path = PathOf(BeginsWithUnknownWord(parsed) ? parsed.RootCommandResult : parsed.CommandResult);
         configuration.Error.WriteLine($"{path}: {VisibleText.Line(error)}");
         configuration.Error.WriteLine($"  hint: '{path} --help' shows the usage");
         return Task.FromResult(CommandErrors.UsageError);
@@ -40,8 +39,8 @@ internal static class Usage
 
     /// <summary>Returns the mistake in a command line, or null.</summary>
     public static string? FindError(ParseResult parsed) => parsed.Action is ParseErrorAction
-        || (parsed.Action == parsed.CommandResult.Command.Action && FindUnknownOption(parsed) is not null)
-            ? DescribeError(parsed, parsed.CommandResult.Command)
+        || (parsed.Action == parsed.CommandResult.Command.Action && UnknownOptions(parsed).Any())
+            ? DescribeError(parsed)
             : null;
 
     /// <summary>Ends a running command with a usage error.</summary>
@@ -73,68 +72,27 @@ internal static class Usage
         return joined;
     }
 
-    private static string DescribeError(ParseResult parsed, Command command)
+    private static string DescribeError(ParseResult parsed)
     {
-        string? unknown = FindUnknownOption(parsed) ?? (parsed.UnmatchedTokens is [var first, ..] ? first : null);
-        if (unknown is null)
+        Command root = parsed.RootCommandResult.Command;
+        if (BeginsWithUnknownWord(parsed))
         {
-            return string.Join(' ', parsed.Errors.Select(PlainErrors.Of).Distinct());
+            return Guesses.Describe(root, root, [.. parsed.Tokens.Select(token => token.Value)]);
         }
 
-        bool isOption = unknown.StartsWith('-');
-        string wordKind = command.Subcommands.Count > 0 ? "command" : "argument";
-        string mistake = $"unknown {(isOption ? "option" : wordKind)} '{unknown}'";
-        if (AdviceFor(PathOf(parsed.CommandResult), unknown.Split('=')[0]) is { } advice)
-        {
-            return $"{mistake}; {advice}";
-        }
-
-        IEnumerable<string> known = isOption
-            ? command.Options.Where(option => !option.Hidden).Select(option => option.Name)
-            : command.Subcommands.Where(sub => !sub.Hidden).Select(sub => sub.Name);
-        IReadOnlyList<string> similar = SimilarNames.Of(unknown, known);
-        return mistake + (similar.Count > 0 ? $"; did you mean {string.Join(" or ", similar)}?" : "");
+        string[] unknown = [.. UnknownOptions(parsed), .. parsed.UnmatchedTokens];
+        return unknown is []
+            ? string.Join(' ', parsed.Errors.Select(PlainErrors.Of).Distinct())
+            : Guesses.Describe(root, parsed.CommandResult.Command, unknown);
     }
 
-    /// <summary>
-    /// For an option, an argument or a subcommand that users often try in vain, names the command that does what they
-    /// want. Returns null for any other word.
-    /// </summary>
-    private static string? AdviceFor(string command, string option) => (command, option) switch
-    {
-        ("kraftsharp produce", not ['-', ..]) =>
-            "records come from the standard input, or from one --file. To send each of several files as a record, run "
-            + "'kraftsharp produce TOPIC --whole --file FILE' for each",
-        ("kraftsharp search", not ['-', ..]) =>
-            "give several topics with commas, as in 'kraftsharp search orders,payments TEXT', and put a text with "
-            + "spaces in quotes",
-        ("kraftsharp consume", "--until") =>
-            "'kraftsharp search TOPIC --since TIME --until TIME' reads a time range, and --until-end stops at the end",
-        ("kraftsharp consume", "--tail" or "--last" or "--newest-first") =>
-            "'kraftsharp search TOPIC --newest-first -n 3' prints the newest three records of all partitions",
-        ("kraftsharp consume", "--from-offset" or "--to-offset") =>
-            "'kraftsharp search TOPIC --from-offset FIRST --to-offset LAST' reads a range of offsets",
-        ("kraftsharp consume", "--key") => "'kraftsharp search TOPIC --key KEY' prints the records of a key",
-        ("kraftsharp search" or "kraftsharp consume", "--count") or ("kraftsharp topics", "count") =>
-            @"""kraftsharp search TOPIC --format '%o\n' | wc -l"" counts the records, or the hits of a condition",
-        ("kraftsharp topics", "purge" or "truncate" or "empty" or "clear") =>
-            "'kraftsharp topics delete-records TOPIC --all' deletes all records, and keeps the topic",
-        ("kraftsharp topics alter", "--replication-factor" or "-r") =>
-            "'kraftsharp partitions reassign TOPIC --replication-factor N' changes the number of replicas",
-        ("kraftsharp topics", "rename" or "copy") or ("kraftsharp topics alter", "--name" or "--rename") =>
-            $"a topic keeps its name, so {Hints.CopyTopic}",
-        ("kraftsharp groups list", "--topic") =>
-            "'kraftsharp clients --topic TOPIC' shows who reads a topic now, and 'kraftsharp groups describe' shows "
-            + "the topics of each group",
-        (_, "kafka-streams-groups" or "kafka-streams-groups.sh") =>
-            "'kraftsharp groups' lists, describes, resets and deletes streams groups, as in 'kraftsharp groups list "
-            + "--type streams'",
-        _ => null,
-    };
+    // The parser skips an unknown word if a command follows it, as in 'topic consume'. That word is the mistake.
+    private static bool BeginsWithUnknownWord(ParseResult parsed) =>
+        parsed.Tokens is [{ Type: TokenType.Argument, Value: not ['-', ..] }, ..];
 
-    /// <summary>Finds a misspelled option that the parser accepted as a positional argument. Arguments after <c>--</c>
-    /// may start with a dash.</summary>
-    private static string? FindUnknownOption(ParseResult parsed)
+    /// <summary>Finds the misspelled options that the parser accepted as positional arguments. Arguments after
+    /// <c>--</c> may start with a dash.</summary>
+    private static IEnumerable<string> UnknownOptions(ParseResult parsed)
     {
         HashSet<string> named =
         [
@@ -142,7 +100,7 @@ internal static class Usage
                 .Select(token => token.Value),
         ];
         return parsed.Tokens.TakeWhile(token => token.Type != TokenType.DoubleDash)
-            .Select(token => token.Value).FirstOrDefault(
+            .Select(token => token.Value).Where(
                 value => value.Length > 1 && value.StartsWith('-') && named.Contains(value));
     }
 

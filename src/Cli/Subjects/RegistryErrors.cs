@@ -1,11 +1,14 @@
 using KRaftSharp.Client.SchemaRegistry;
 using KRaftSharp.Operations;
+using KRaftSharp.Operations.Effects;
 
 namespace KRaftSharp.Cli.Subjects;
 
 /// <summary>Gives the errors of a schema registry plain words and a remedy.</summary>
 internal static class RegistryErrors
 {
+    public const int UnknownSubject = 40401;
+
     /// <summary>Returns null if there is nothing to add.</summary>
     public static ToolException? Explain(SchemaRegistryException error) => error.ErrorCode switch
     {
@@ -22,6 +25,33 @@ internal static class RegistryErrors
             ? "register the other schema first, and add --reference NAME=SUBJECT; NAME is the path in Protobuf's "
                 + "import, the full name of Avro's type, or the $ref of JSON Schema"
             : null;
+
+    /// <summary>Returns the error for a missing subject, with the subject that was probably meant.</summary>
+    public static async Task<ToolException> OfUnknownSubjectAsync(
+        SchemaRegistryClient registry, string subject, CancellationToken cancellation)
+    {
+        const string Values = "-value";
+        string[] known = await SubjectsAsync(registry, cancellation);
+        string hint = subject.EndsWith(Values, StringComparison.Ordinal) && known.Contains(subject[..^Values.Length])
+            ? $"there is a subject '{subject[..^Values.Length]}', but serializers look for a topic's name with "
+                + $"{Values}. Register the schema with 'kraftsharp schemas register {subject} FILE'"
+            : SimilarNames.Hint(subject, known) ?? "'kraftsharp schemas list' shows the subjects, and 'kraftsharp "
+                + "schemas register SUBJECT FILE' creates one";
+        return new($"there is no subject '{subject}'", hint);
+    }
+
+    /// <summary>Returns the names for a suggestion. A hosted registry can refuse to list them.</summary>
+    public static async Task<string[]> SubjectsAsync(SchemaRegistryClient registry, CancellationToken cancellation)
+    {
+        try
+        {
+            return [.. (await registry.ListAsync(withDeleted: false, cancellation)).Select(one => one.Subject)];
+        }
+        catch (SchemaRegistryException)
+        {
+            return [];
+        }
+    }
 
     public static ToolException Incompatible(string headline, IEnumerable<string> messages)
     {

@@ -1,7 +1,9 @@
 using System.CommandLine;
 using System.Globalization;
+using System.Text;
 using KRaftSharp.Cli.Input;
 using KRaftSharp.Client.SchemaRegistry;
+using KRaftSharp.Schemas.Text;
 
 namespace KRaftSharp.Cli.Subjects;
 
@@ -20,20 +22,84 @@ internal static class SchemaFiles
         HelpName = "NAME=SUBJECT[@VERSION]",
     };
 
+    /// <summary>Reads a bare schema, or takes it out of the JSON in which a registry or <c>schemas show</c> has saved
+    /// it.</summary>
+    /// <param name="type">The language that the user has named, or null.</param>
+    /// <exception cref="ArgumentException">The file holds no schema of that language.</exception>
     public static SchemaDefinition Read(string path, SchemaType? type, string[]? references)
     {
-        type ??= Path.GetExtension(path).ToLowerInvariant() switch
-        {
-            ".avsc" or ".avro" => SchemaType.Avro,
-            ".json" => SchemaType.Json,
-            ".proto" => SchemaType.Protobuf,
-            _ => throw new ArgumentException($"{path} does not end in .avsc, .json or .proto; use --format"),
-        };
         string text = TextFile.Read(path);
-        return string.IsNullOrWhiteSpace(text)
-            ? throw new ArgumentException($"{path} is empty")
-            : new(type.Value, text) { References = Array.ConvertAll(references ?? [], ParseReference) };
+        Usage.RejectIf(string.IsNullOrWhiteSpace(text), $"{path} is empty");
+        SchemaDefinition schema = ObjectOf(text) is { } saved && saved.Get("schema") is string
+            && !JsonSchemaSigns.HasKeyword(saved)
+                ? Unwrap(path, saved, type)
+                : new(type ?? TypeByName(path), text);
+        if (ObjectOf(schema.Text) is { } json && FindMistake(json, schema.Type) is { } mistake)
+        {
+            throw new ArgumentException($"{path} {mistake}");
+        }
+
+        SchemaReference[] given = Array.ConvertAll(references ?? [], ParseReference);
+        return schema with { References = [.. given, .. schema.References.ExceptBy(given.Select(NameOf), NameOf)] };
+
+        static string NameOf(SchemaReference reference) => reference.Name;
     }
+
+    private static SchemaType TypeByName(string path) => Path.GetExtension(path).ToLowerInvariant() switch
+    {
+        ".avsc" or ".avro" => SchemaType.Avro,
+        ".json" => SchemaType.Json,
+        ".proto" => SchemaType.Protobuf,
+        _ => throw new ArgumentException($"{path} does not end in .avsc, .json or .proto; use --format"),
+    };
+
+    /// <summary>Returns null for any other text. The parser of the schema's language reports its errors.</summary>
+    private static JsonMap? ObjectOf(string text)
+    {
+        try
+        {
+            return JsonText.Parse(Encoding.UTF8.GetBytes(text)) as JsonMap;
+        }
+        catch (FormatException)
+        {
+            return null;
+        }
+    }
+
+    private static SchemaDefinition Unwrap(string path, JsonMap saved, SchemaType? wanted)
+    {
+        Usage.RejectIf(
+            saved.Map("ruleSet") is { Count: > 0 } || saved.Map("metadata") is { Count: > 0 },
+            $"{path} has a rule set or metadata, which would be lost; send the file to the registry's "
+            + "POST /subjects/SUBJECT/versions, or remove \"ruleSet\" and \"metadata\" from it");
+        string? name = saved.String("schemaType") ?? saved.String("format");
+        SchemaType type = name?.ToUpperInvariant() switch
+        {
+            null => wanted ?? SchemaType.Avro, // the registry's API leaves out the type of Avro
+            "JSON" => SchemaType.Json,
+            _ => TypeOf(name) ?? throw new ArgumentException($"{path} has the unknown schema type '{name}'"),
+        };
+        Usage.RejectIf(type != (wanted ?? type), $"{path} needs --format {Formats[(int)type]}");
+        return new(type, saved.String("schema")!) { References = [.. (saved.List("references") ?? []).Select(Read)] };
+
+        SchemaReference Read(object? reference) => reference switch
+        {
+            string text => ParseReference(text),
+            JsonMap one when one.String("name") is { } import && one.String("subject") is { } subject =>
+                new(import, subject, one.Int("version") ?? -1),
+            _ => throw new ArgumentException($"{path} has a reference without a name or a subject"),
+        };
+    }
+
+    private static string? FindMistake(JsonMap json, SchemaType type) => (type, json.Get("type")) switch
+    {
+        (not SchemaType.Avro, "record" or "enum" or "fixed") => "has an Avro schema; use --format avro",
+        (not SchemaType.Json, "object") => "has a JSON Schema; use --format json-schema",
+        (SchemaType.Json, _) when JsonSchemaSigns.FindDataMember(json) is { } member =>
+            $"looks like data, not like a JSON Schema: it has the member '{TextFile.Excerpt(member)}', and no valid "
+            + "\"type\" or \"properties\". If it is a schema, add \"$schema\" to it",
+        _ => null,
+    };
 
     private static SchemaReference ParseReference(string text) => text.Split('=', 2) switch
     {

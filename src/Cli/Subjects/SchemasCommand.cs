@@ -9,8 +9,6 @@ namespace KRaftSharp.Cli.Subjects;
 /// <summary><c>schemas</c>: works with the schema registry.</summary>
 internal sealed class SchemasCommand(ClusterOptions options)
 {
-    private const int UnknownSubject = 40401;
-
     private readonly RegistryOption _registry = new();
     private readonly Argument<string> _subject = new("subject") { Description = "Subject, such as orders-value" };
     private readonly Argument<string> _file = new("file") { Description = "Schema file: .avsc, .json or .proto" };
@@ -48,12 +46,24 @@ internal sealed class SchemasCommand(ClusterOptions options)
                 await handle(context, registry, cancellation);
                 return context.ExitCode;
             }
+            catch (SchemaRegistryException error) when (
+                error.ErrorCode == RegistryErrors.UnknownSubject && SubjectOf(context, command) is { } subject)
+            {
+                throw await RegistryErrors.OfUnknownSubjectAsync(registry, subject, cancellation);
+            }
             catch (SchemaRegistryException error) when (RegistryErrors.Explain(error) is { } explained)
             {
                 throw explained;
             }
         });
     }
+
+    private string? SubjectOf(ToolContext context, Command command) => command.Arguments switch
+    {
+        [var first, ..] when first == _subject => context.Value(_subject),
+        [var first, ..] when first == _anySubject => context.Value(_anySubject),
+        _ => null,
+    };
 
     private SchemaDefinition ReadFile(ToolContext context) =>
         SchemaFiles.Read(
@@ -169,13 +179,9 @@ internal sealed class SchemasCommand(ClusterOptions options)
         }
         catch (SchemaRegistryException error) when (error.ErrorCode != 0)
         {
-            return error.ErrorCode == UnknownSubject ? [] : null;
+            return error.ErrorCode == RegistryErrors.UnknownSubject ? [] : null;
         }
     }
-
-    private static async Task<string> QuestionAsync(
-        SchemaRegistryClient registry, string subject, CancellationToken cancellation) => SimilarNames.Question(
-            subject, (await registry.ListAsync(withDeleted: false, cancellation)).Select(one => one.Subject));
 
     private Command Check() => With(
         new("check", "Exit with 1 unless a schema is compatible") { _subject, _file, _format, _references },
@@ -206,7 +212,8 @@ internal sealed class SchemasCommand(ClusterOptions options)
         {
             if (isNew)
             {
-                string question = await QuestionAsync(registry, subject, cancellation);
+                string question =
+                    SimilarNames.Question(subject, await RegistryErrors.SubjectsAsync(registry, cancellation));
                 return [Effect.Notice($"{Nothing}: there is no subject '{subject}', so any schema passes.{question}")];
             }
 
@@ -236,12 +243,6 @@ internal sealed class SchemasCommand(ClusterOptions options)
         return With(command, async (context, registry, cancellation) =>
         {
             string subject = context.Required(_subject);
-            if (!context.Value(permanent) && await VersionsAsync(registry, subject, cancellation) is []
-                && await QuestionAsync(registry, subject, cancellation) is [_, ..] question)
-            {
-                Confirmation.Tell(context, Effect.Notice($"There is no subject '{subject}'.{question}"));
-            }
-
             string? warning = SubjectRule.WarningOfDeletion(
                 subject, await EnforcingTopicsAsync(registry, subject, cancellation), context.Value(permanent));
             await confirmation.ReviewAsync(
@@ -279,9 +280,10 @@ internal sealed class SchemasCommand(ClusterOptions options)
             Description = "STRICT, or LENIENT, with which an open JSON Schema can get a new optional property",
             HelpName = "policy",
         };
+        Confirmation confirmation = new();
         Command command = new("config", "Show or set the compatibility level and policy of a subject, or of all")
         {
-            _anySubject, level, policy,
+            _anySubject, level, policy, confirmation.Yes,
         };
         return With(command, async (context, registry, cancellation) =>
         {
@@ -290,7 +292,19 @@ internal sealed class SchemasCommand(ClusterOptions options)
             Usage.RejectIf(
                 wantedPolicy is not (null or "STRICT" or "LENIENT"),
                 "--compatibility-policy must be STRICT or LENIENT");
-            if (context.Value(level)?.ToUpperInvariant() is { } wanted)
+
+            // A name that ends with a colon is a context, and the level 'default' only removes a setting.
+            string? wanted = context.Value(level)?.ToUpperInvariant();
+            if ((wanted is not (null or "DEFAULT") || wantedPolicy is not null) && subject is [.., not ':']
+                && await VersionsAsync(registry, subject, cancellation) is [])
+            {
+                Effect effect = Effect.OfNewName(
+                    "subject", subject, await RegistryErrors.SubjectsAsync(registry, cancellation),
+                    "The level applies when a schema is registered under this name.");
+                await confirmation.ReviewAsync(context, [effect], isDryRun: false, cancellation);
+            }
+
+            if (wanted is not null)
             {
                 await registry.SetCompatibilityAsync(subject, wanted == "DEFAULT" ? null : wanted, cancellation);
             }
@@ -300,22 +314,10 @@ internal sealed class SchemasCommand(ClusterOptions options)
                 await registry.SetPolicyAsync(subject, wantedPolicy, cancellation);
             }
 
-            // A name that ends with a colon is a context.
-            if ((context.IsGiven(level) || context.IsGiven(policy)) && subject is [.., not ':']
-                && await VersionsAsync(registry, subject, cancellation) is [])
-            {
-                Confirmation.Tell(context, Effect.Notice(
-                    $"There is no subject '{subject}'.{await QuestionAsync(registry, subject, cancellation)} "
-                    + "The level applies when a schema is registered under this name."));
-            }
-
             Report report = new("subject", "compatibility", "policy");
             (string current, string? currentPolicy) = await registry.GetConfigAsync(subject, cancellation);
             report.Add(subject, current, currentPolicy ?? "STRICT");
-
-            // Scripts read the two released columns by position, and the fields of JSON by name.
-            context.Screen.Show(
-                context.Screen.IsForPerson || context.Screen.IsJson ? report : report.Without(["policy"]));
+            context.Screen.Show(report);
         });
     }
 }

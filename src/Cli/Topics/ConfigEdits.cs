@@ -84,7 +84,9 @@ internal static class ConfigEdits
                 resource, current.IsOk ? current.Value : null, changes,
                 resource.Type == ConfigResourceType.Broker ? await facts.NodeAsync(keys) : new()),
             .. resource.Type == ConfigResourceType.Group
-                ? GroupEffects.OfConfigs(resource.Name, await facts.GroupsAsync())
+                ? GroupEffects.OfConfigs(
+                    resource.Name, await facts.GroupsAsync(),
+                    hasConfigs: current.IsOk && ConfigEffects.SetOn(resource, current.Value).Any())
                 : [],
             .. resource.Type == ConfigResourceType.Topic && keys.Contains("min.insync.replicas")
                 && (await admin.Topics.DescribeAsync([resource.Name], cancellation))[resource.Name]

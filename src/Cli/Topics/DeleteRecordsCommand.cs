@@ -47,6 +47,7 @@ internal static class DeleteRecordsCommand
                 ? partitions.ToDictionary(partition => partition, _ => offset ?? Deletions.AllRecords)
                 : await LimitsAsync(context, admin, partitions, moment.Value, cancellation);
             bool isDryRun = context.Value(dryRun);
+            await RequireDeletableAsync(admin, partitions, cancellation);
             var planned = isDryRun ? await TryAsync(context, admin, limits, cancellation) : null;
             ChangeReport changes = await confirmation.ReviewAsync(
                 context, await Deletions.OfRecordsAsync(context, limits, isDryRun, cancellation),
@@ -57,7 +58,7 @@ internal static class DeleteRecordsCommand
             {
                 long start = result.IsOk ? result.Value : -1;
                 changes.Add(
-                    result, $"{partition} {(isDryRun ? "would start" : "starts")} at {start}",
+                    Explained(result), $"{partition} {(isDryRun ? "would start" : "starts")} at {start}",
                     ("partition", partition.ToString()), ("logStart", Cell.Known(start)));
             }
 
@@ -72,16 +73,22 @@ internal static class DeleteRecordsCommand
         });
     }
 
-    /// <summary>Returns the log start offsets that the deletion would lead to, or its errors.</summary>
-    private static async Task<IReadOnlyDictionary<TopicPartition, Outcome<long>>> TryAsync(
-        ToolContext context, KafkaAdmin admin, Dictionary<TopicPartition, long> limits, CancellationToken cancellation)
+    // The response has a code without a message, and Kafka's text for this code names no cause.
+    private static Outcome Explained(Outcome result) => result.Error == ErrorCode.PolicyViolation
+        ? new(result.Error, "the topic's cleanup.policy lacks delete, or the topic is the copy of a running mirror "
+            + "('kraftsharp mirror status' shows those)")
+        : result;
+
+    /// <summary>Refuses the whole command for a topic whose cleanup policy forbids it. A policy that the user may not
+    /// read is left to the brokers.</summary>
+    private static async Task RequireDeletableAsync(
+        KafkaAdmin admin, List<TopicPartition> partitions, CancellationToken cancellation)
     {
         const string Key = "cleanup.policy";
-        ConfigResource[] topics = [.. limits.Keys.Select(one => ConfigResource.Topic(one.Topic)).Distinct()];
+        ConfigResource[] topics = [.. partitions.Select(one => ConfigResource.Topic(one.Topic)).Distinct()];
         var configs = await admin.Configs.DescribeAsync(topics, new ConfigDetail { Keys = [Key] }, cancellation);
         foreach (ConfigResource topic in topics)
         {
-            await new PlanChecks(admin, cancellation).RequireOnTopicAsync(topic.Name, AclOperation.Delete);
             string policy = configs[topic] is { IsOk: true, Value: [{ Value: { } value }] } ? value : "delete";
             if (RecordDeletion.Refusal(topic.Name, Has("delete"), Has("compact")) is { } refusal)
             {
@@ -89,6 +96,16 @@ internal static class DeleteRecordsCommand
             }
 
             bool Has(string part) => policy.Contains(part, StringComparison.Ordinal);
+        }
+    }
+
+    /// <summary>Returns the log start offsets that the deletion would lead to, or its errors.</summary>
+    private static async Task<IReadOnlyDictionary<TopicPartition, Outcome<long>>> TryAsync(
+        ToolContext context, KafkaAdmin admin, Dictionary<TopicPartition, long> limits, CancellationToken cancellation)
+    {
+        foreach (string topic in limits.Keys.Select(one => one.Topic).Distinct())
+        {
+            await new PlanChecks(admin, cancellation).RequireOnTopicAsync(topic, AclOperation.Delete);
         }
 
         var starts = await TopicLookup.OffsetsAsync(context, admin, limits.Keys, OffsetSpec.Earliest, cancellation);

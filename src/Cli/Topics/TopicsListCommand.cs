@@ -45,11 +45,9 @@ internal static class TopicsListCommand
             bool isFiltered = filters.Any(filter => context.Value(filter));
             NameFilter words = name.Read(context);
 
-            // The brokers do not mark the schema registry's topic as internal. It is hidden from a person like the
-            // internal topics, but a script gets it as an ordinary topic.
-            bool hidesInternal = context.Screen.IsForPerson && !context.Value(isInternal);
+            // The brokers do not mark the schema registry's topic as internal.
             TopicView[] all = [.. (await admin.Topics.ListAsync(context.Value(isInternal), cancellation))
-                .Where(topic => !hidesInternal || !InternalTopics.Contains(topic.Name))];
+                .Where(topic => context.Value(isInternal) || !InternalTopics.Contains(topic.Name))];
             TopicView[] topics = Array.FindAll(all, topic => words.Matches(topic.Name));
             var configs = topics.Length > 0 && (context.Value(underMinIsr) || context.Value(atMinIsr))
                 ? await admin.Configs.DescribeAsync(

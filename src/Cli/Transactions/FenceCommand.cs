@@ -13,15 +13,16 @@ internal static class FenceCommand
     public static Command Create(ClusterOptions options)
     {
         Argument<string[]> ids = ListArgument.Required("transactional-id", "Transactional ids");
+        Confirmation confirmation = new();
         Command command = new("fence", "Fence producers and abort their open transactions (KIP-939 force-terminate)")
         {
-            ids,
+            ids, confirmation.Yes,
         };
         ids.CompleteWith(Completions.Transactions(options));
         return command.Run(options, async (context, admin, cancellation) =>
         {
-            ChangeReport changes =
-                Confirmation.Tell(context, await EffectsAsync(admin, context.Required(ids), cancellation));
+            ChangeReport changes = await confirmation.ReviewAsync(
+                context, await EffectsAsync(admin, context.Required(ids), cancellation), isDryRun: false, cancellation);
             foreach ((string id, Outcome<FencedProducer> result) in await admin.Transactions.FenceAsync(
                 context.Required(ids), cancellation))
             {
@@ -37,7 +38,7 @@ internal static class FenceCommand
     }
 
     // A coordinator accepts an unknown transactional id and creates it, as for a new producer. A misspelled id would so
-    // look like a success, and gets a notice.
+    // look like a success, while the producer that was meant keeps running.
     private static async Task<IEnumerable<Effect>> EffectsAsync(
         KafkaAdmin admin, string[] ids, CancellationToken cancellation)
     {
@@ -48,8 +49,7 @@ internal static class FenceCommand
         ];
         IReadOnlyList<TransactionListing> known =
             unknown is [] ? [] : await admin.Transactions.ListAvailableAsync(null, cancellation);
-        return unknown.Select(id => Effect.Notice(
-            $"Nothing to fence: no producer has the transactional id '{id}', so this creates it."
-            + SimilarNames.Question(id, known.Select(one => one.TransactionalId))));
+        return unknown.Select(id => Effect.OfNewName(
+            "transactional id", id, known.Select(one => one.TransactionalId), "Nothing to fence: this creates it."));
     }
 }

@@ -21,6 +21,18 @@ internal sealed record Effect(EffectKind Kind, string Text, object? Item = null)
     public static Effect Harm(string text) => new(EffectKind.Harm, text);
 
     public static Effect Mistake(string text) => new(EffectKind.Mistake, text);
+
+    /// <summary>Returns the effect of a change that is stored under a name which does not exist yet. If the name looks
+    /// like a misspelling, the caller must consent, because the object that was meant would stay unchanged.</summary>
+    /// <param name="kind">The word for the object, such as <c>group</c>.</param>
+    /// <param name="result">The sentence that says what the change does with the new name.</param>
+    public static Effect OfNewName(string kind, string name, IEnumerable<string> known, string result)
+    {
+        IReadOnlyList<string> meant = SimilarNames.Typos(name, known);
+        return meant is []
+            ? Notice($"There is no {kind} '{name}'. {result}")
+            : Harm($"There is no {kind} '{name}'. Did you mean '{string.Join("' or '", meant)}'? {result}");
+    }
 }
 
 /// <summary>The severity of an <see cref="Effect"/>.</summary>
@@ -35,8 +47,8 @@ internal enum EffectKind
     /// <summary>Something is lost that the request names. A person is asked, and a script continues.</summary>
     Loss,
 
-    /// <summary>The cluster or the caller is damaged beyond what the request names. A script must consent too.
-    /// </summary>
+    /// <summary>The cluster or the caller is damaged beyond what the request names, or a name is probably mistyped. A
+    /// script must consent too.</summary>
     Harm,
 
     /// <summary>The request sets something that cannot exist, so a success would be false. It is rejected.</summary>

@@ -25,7 +25,7 @@ internal static class GroupEffects
     {
         if (!groups.Contains(group))
         {
-            return [Effect.Notice($"{Unknown(group, groups)} The reset creates a new group.")];
+            return [Effect.OfNewName("group", group, groups, "The reset creates a new group.")];
         }
 
         return moves ? [] : [Effect.Nothing(group, $"Nothing moves: group '{group}' already has these offsets.")];
@@ -48,15 +48,19 @@ internal static class GroupEffects
     /// <summary>For a request that has found nothing, says so if the group does not exist, and suggests a group with a
     /// similar name.</summary>
     public static IEnumerable<Effect> OfMiss(string group, IReadOnlyCollection<string> groups) =>
-        groups.Contains(group) ? [] : [Effect.Notice(Unknown(group, groups))];
+        groups.Contains(group)
+            ? []
+            : [Effect.Notice($"There is no group '{group}'.{SimilarNames.Question(group, groups)}")];
 
     /// <summary>Warns if configs are set on a group that does not exist. Brokers accept any name, because a group can
     /// get its configs before it starts.</summary>
-    public static IEnumerable<Effect> OfConfigs(string group, IReadOnlyCollection<string> groups) =>
+    /// <param name="hasConfigs">True if the name has configs already, so that it is no misspelling.</param>
+    public static IEnumerable<Effect> OfConfigs(string group, IReadOnlyCollection<string> groups, bool hasConfigs) =>
         groups.Contains(group)
             ? []
-            : [Effect.Notice($"{Unknown(group, groups)} The settings apply when a group of this name starts.")];
-
-    private static string Unknown(string group, IEnumerable<string> groups) =>
-        $"There is no group '{group}'.{SimilarNames.Question(group, groups)}";
+            :
+            [
+                Effect.OfNewName(
+                    "group", group, hasConfigs ? [] : groups, "The settings apply when a group of this name starts."),
+            ];
 }

@@ -51,7 +51,8 @@ internal abstract class ParsedSchema
     /// <param name="messagePath">The indexes of a Protobuf message. Other languages ignore them.</param>
     /// <param name="limit">Default: in proportion to the payload.</param>
     /// <param name="withDefaults">True to add the fields that Protobuf leaves out for their default values.</param>
-    /// <param name="withDates">True to write Avro's dates and times and Protobuf's Timestamp as text.</param>
+    /// <param name="withDates">True to write Avro's dates as text, and Protobuf's well-known types in short form.
+    /// </param>
     public void Decode(
         ReadOnlySpan<byte> payload, int[] messagePath, JsonOutput output, WorkLimit? limit = null,
         bool withDefaults = false, bool withDates = false) => ReadPayload(

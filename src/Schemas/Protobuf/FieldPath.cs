@@ -16,6 +16,11 @@ internal sealed class FieldPath
 
     public void Leave() => _names.RemoveAt(_names.Count - 1);
 
+    public int Depth => _names.Count;
+
+    /// <summary>Returns to an earlier <see cref="Depth"/> after an error.</summary>
+    public void LeaveTo(int depth) => _names.RemoveRange(depth, _names.Count - depth);
+
     public bool IsCauseOf(FormatException error) => _names.Count > 0 && error is not LimitException;
 
     public FormatException Explain(FormatException error) =>

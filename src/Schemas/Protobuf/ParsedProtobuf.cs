@@ -96,7 +96,7 @@ internal sealed class ParsedProtobuf : ParsedSchema
 
     protected override void ReadPayload(
         ReadOnlySpan<byte> payload, MessageForm form, JsonOutput output, WorkLimit limit) =>
-        new ProtoDecoder(output, limit, form.HasDefaults, form.HasDates).Read(MessageAt(form.Path), payload);
+        new ProtoDecoder(_pool, output, limit, form.HasDefaults, form.HasDates).Read(MessageAt(form.Path), payload);
 
     protected override void WritePayload(
         JsonElement value, MessageForm form, IBufferWriter<byte> output, WorkLimit limit) =>

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using System.Text.Json;
 using System.Text.Unicode;
 using KRaftSharp.Schemas.Core;
 using KRaftSharp.Schemas.Text;
@@ -7,9 +8,12 @@ using KRaftSharp.Schemas.Text;
 namespace KRaftSharp.Schemas.Protobuf;
 
 /// <summary>Writes one Protobuf message as JSON with the declared field names.</summary>
+/// <param name="pool">The types that an Any can hold.</param>
 /// <param name="withDefaults">True to add the <see cref="ProtoBlock.ImplicitFields"/> that the bytes lack.</param>
-/// <param name="withDates">True to write a Timestamp as a time instead of as a message.</param>
-internal sealed class ProtoDecoder(JsonOutput output, WorkLimit limit, bool withDefaults, bool withDates = false)
+/// <param name="withShortForms">True to write the <see cref="WellKnownTypes"/> in their short forms, wherever the
+/// encoder reads that form as the same message.</param>
+internal sealed class ProtoDecoder(
+    ProtoPool pool, JsonOutput output, WorkLimit limit, bool withDefaults, bool withShortForms)
 {
     /// <summary>The key for the bytes of all fields that the schema lacks.</summary>
     public const string UnknownKey = "@unknown";
@@ -20,6 +24,17 @@ internal sealed class ProtoDecoder(JsonOutput output, WorkLimit limit, bool with
     private const int StepsPerReal = 4;
 
     private readonly FieldPath _path = new();
+    private Form _form = withShortForms ? Form.ShortIfExact : Form.Long;
+
+    /// <summary>How a well-known type is written.</summary>
+    private enum Form
+    {
+        Long,
+        ShortIfExact,
+
+        /// <summary>Inside a Struct or a ListValue, where the encoder accepts no long form.</summary>
+        Short,
+    }
 
     public void Read(ProtoBlock type, ReadOnlySpan<byte> payload)
     {
@@ -38,6 +53,8 @@ internal sealed class ProtoDecoder(JsonOutput output, WorkLimit limit, bool with
         limit.ReleaseTo(held);
     }
 
+    private static FormatException NoShortForm() => new("the message has no short form");
+
     private static string KeyOf(ProtoField key, ReadOnlySpan<byte> bytes) => key.Kind switch
     {
         FieldKind.String when Utf8.IsValid(bytes) => Encoding.UTF8.GetString(bytes),
@@ -46,59 +63,148 @@ internal sealed class ProtoDecoder(JsonOutput output, WorkLimit limit, bool with
         _ => ProtoScalars.IntegerOf(key.Kind, ProtoScalars.ReadBits(key, bytes)).ToString(CultureInfo.InvariantCulture),
     };
 
-    /// <summary>Returns a Timestamp as Protobuf's JSON mapping writes it, with 0, 3, 6 or 9 digits after the seconds.
-    /// Returns null if that text cannot hold the message.</summary>
-    private static string? TimeOf(WireMessage timestamp)
-    {
-        long seconds = 0, nanos = 0;
-        foreach ((ProtoField field, IEnumerable<ArraySegment<byte>> values, _) in timestamp.Fields())
-        {
-            switch (field)
-            {
-                case { Number: 1, Kind: FieldKind.Int64 }:
-                    seconds = (long)ProtoScalars.ReadBits(field, values.LastOrDefault());
-                    break;
-                case { Number: 2, Kind: FieldKind.Int32 }:
-                    nanos = (int)ProtoScalars.ReadBits(field, values.LastOrDefault());
-                    break;
-                default:
-                    return null;
-            }
-        }
-
-        if (timestamp.Unknown.Any() || nanos is < 0 or > 999_999_999
-            || seconds < DateTimeOffset.MinValue.ToUnixTimeSeconds()
-            || seconds > DateTimeOffset.MaxValue.ToUnixTimeSeconds())
-        {
-            return null;
-        }
-
-        string fraction = $"{nanos:D9}";
-        int digits = (fraction.TrimEnd('0').Length + 2) / 3 * 3;
-        return $"{DateTimeOffset.FromUnixTimeSeconds(seconds):s}{(digits > 0 ? "." : "")}{fraction[..digits]}Z";
-    }
-
     private void ReadMessage(ProtoBlock type, IEnumerable<ArraySegment<byte>> parts)
     {
         long held = limit.HeldBytes;
         WireMessage message = new(type, parts, limit);
-        bool isTimestamp = type.FullName == WellKnownTypes.Timestamp;
-        output.HasDates |= isTimestamp;
-        if (isTimestamp && withDates && TimeOf(message) is { } time)
+        bool hasShortForm = WellKnownTypes.HasShortForm(type) && type.Fields.Count > 0;
+        output.HasDates |= type.FullName == WellKnownTypes.Timestamp;
+        output.HasShortForms |= hasShortForm && type.FullName != WellKnownTypes.Timestamp;
+        switch (hasShortForm ? _form : Form.Long)
         {
-            output.String(time);
-        }
-        else
-        {
-            ReadFields(type, message);
+            case Form.Long:
+                ReadFields(type, message);
+                break;
+            case Form.Short:
+                ReadShort(type, message);
+                break;
+            default:
+                ReadShortIfExact(type, message);
+                break;
         }
 
         limit.ReleaseTo(held);
     }
 
+    private void ReadShortIfExact(ProtoBlock type, WireMessage message)
+    {
+        int start = output.Length;
+        int depth = _path.Depth;
+        try
+        {
+            _form = type.FullName == WellKnownTypes.Any ? Form.ShortIfExact : Form.Short;
+            ReadShort(type, message);
+            if (type.FullName is WellKnownTypes.Struct or WellKnownTypes.Value)
+            {
+                // A Struct whose only key is "fields" can look like the long form of another Struct.
+                using JsonDocument json = JsonInput.Open(output.Written[start..].TrimStart((byte)','));
+                _ = WellKnownTypes.FieldFor(type, json.RootElement, isShort: false) ?? throw NoShortForm();
+            }
+        }
+        catch (FormatException error) when (error is not LimitException)
+        {
+            output.Truncate(start);
+            _path.LeaveTo(depth);
+            _form = Form.Long;
+            ReadFields(type, message);
+        }
+
+        _form = Form.ShortIfExact;
+    }
+
+    /// <exception cref="FormatException">The short form cannot hold the message.</exception>
+    private void ReadShort(ProtoBlock type, WireMessage message)
+    {
+        if (message.Unknown.Any())
+        {
+            throw NoShortForm();
+        }
+
+        switch (type.FullName)
+        {
+            case WellKnownTypes.Timestamp or WellKnownTypes.Duration or WellKnownTypes.FieldMask:
+                output.String(WellKnownTexts.Of(type, message) ?? throw NoShortForm());
+                break;
+            case WellKnownTypes.Any:
+                ReadAny(type, message);
+                break;
+            case WellKnownTypes.Value:
+                ReadValue(message);
+                break;
+            default:
+                ProtoField only = type.Fields is [var one] ? one : throw NoShortForm();
+                ReadInner(only, message.ValuesOf(only));
+                break;
+        }
+    }
+
+    private void ReadValue(WireMessage message)
+    {
+        if (message.Fields().ToArray() is not [var (kind, values, _)])
+        {
+            throw NoShortForm();
+        }
+
+        if (kind.Kind == FieldKind.Enum)
+        {
+            output.Null();
+            return;
+        }
+
+        // JSON has NaN and the infinities only as strings, which would become the Value's string.
+        if (kind.Kind == FieldKind.Double
+            && !double.IsFinite(BitConverter.UInt64BitsToDouble(ProtoScalars.ReadBits(kind, values.Last()))))
+        {
+            throw NoShortForm();
+        }
+
+        ReadInner(kind, values);
+    }
+
+    private void ReadInner(ProtoField field, IEnumerable<ArraySegment<byte>> values)
+    {
+        _path.Enter(field.Key);
+        ReadField(field, values);
+        _path.Leave();
+    }
+
+    private void ReadAny(ProtoBlock type, WireMessage any)
+    {
+        if (type.Fields is not [{ Kind: FieldKind.String } urlField, { Kind: FieldKind.Bytes } valueField])
+        {
+            throw NoShortForm();
+        }
+
+        string url = KeyOf(urlField, any.ValuesOf(urlField).LastOrDefault());
+        ProtoBlock content = pool.MessageOfUrl(url) ?? throw NoShortForm();
+        IEnumerable<ArraySegment<byte>> bytes = any.ValuesOf(valueField).TakeLast(1);
+        _path.Enter(valueField.Key);
+        output.StartObject();
+        output.Name(ProtoEncoder.TypeKey);
+        output.String(url);
+        if (WellKnownTypes.HasShortForm(content))
+        {
+            output.Name("value");
+            ReadMessage(content, bytes);
+        }
+        else
+        {
+            ReadMembers(content, new WireMessage(content, bytes, limit));
+        }
+
+        output.EndObject();
+        _path.Leave();
+    }
+
     private void ReadFields(ProtoBlock type, WireMessage message)
     {
         output.StartObject();
+        ReadMembers(type, message);
+        output.EndObject();
+    }
+
+    private void ReadMembers(ProtoBlock type, WireMessage message)
+    {
         int start = output.Length;
 
         // Add no defaults to a Struct. An empty one would become {"fields":{}}, which the encoder reads as a Struct
@@ -122,8 +228,6 @@ internal sealed class ProtoDecoder(JsonOutput output, WorkLimit limit, bool with
         {
             ReadUnknown(message.Unknown);
         }
-
-        output.EndObject();
     }
 
     /// <summary>Writes the default values of the listed fields whose number is below <c>before</c>: the payload lacks

@@ -13,7 +13,7 @@ namespace KRaftSharp.Schemas.Protobuf;
 /// <param name="keepsDefaults">False to leave out a field without presence if it has its default value.</param>
 internal sealed class ProtoEncoder(ProtoPool pool, WorkLimit limit, bool keepsDefaults)
 {
-    private const string TypeKey = "@type";
+    public const string TypeKey = "@type";
 
     private readonly FieldPath _path = new();
     private readonly TagWriter _output = new(limit);
@@ -97,7 +97,7 @@ internal sealed class ProtoEncoder(ProtoPool pool, WorkLimit limit, bool keepsDe
 
     private void WriteAny(string url, JsonElement json)
     {
-        ProtoBlock type = pool.Message("." + url[(url.LastIndexOf('/') + 1)..])
+        ProtoBlock type = pool.MessageOfUrl(url)
             ?? throw new FormatException($"{JsonInput.Brief(url)} is no message of the schema or its imports");
         IEnumerable<JsonProperty> content = json.EnumerateObject().Where(member => !member.NameEquals(TypeKey));
         if (content.Count() != json.GetPropertyCount() - 1)

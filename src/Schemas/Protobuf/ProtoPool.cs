@@ -74,6 +74,9 @@ internal sealed class ProtoPool
     public ProtoBlock? Message(string fullName) =>
         _types.GetValueOrDefault(fullName) is { Kind: not BlockKind.Enum } message ? message : null;
 
+    /// <summary>Finds the message that the type URL of an Any names.</summary>
+    public ProtoBlock? MessageOfUrl(string url) => Message("." + url[(url.LastIndexOf('/') + 1)..]);
+
     /// <summary>Gives a custom option the full name of its extension. Returns null if there is none.</summary>
     public ProtoOption? Resolve(ProtoOption option, string scope)
     {

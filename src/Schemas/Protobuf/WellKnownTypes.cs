@@ -17,9 +17,9 @@ internal static partial class WellKnownTypes
     private const string Package = ".google.protobuf.";
     private const string ListValue = Package + "ListValue";
     public const string Timestamp = Package + "Timestamp";
-    private const string Duration = Package + "Duration";
-    private const string FieldMask = Package + "FieldMask";
-    private const long MaxDurationSeconds = 315_576_000_000;
+    public const string Duration = Package + "Duration";
+    public const string FieldMask = Package + "FieldMask";
+    public const long MaxDurationSeconds = 315_576_000_000;
 
     /// <summary>True for a type whose JSON stands under the key "value" of an Any. The fields of all other types stand
     /// directly beside "@type".</summary>

@@ -25,8 +25,20 @@ internal sealed class JsonOutput(int maxBytes = int.MaxValue)
     /// <summary>True if the value has a date or time, which can be written as numbers or as text.</summary>
     public bool HasDates { get; set; }
 
+    /// <summary>True if the value has another type that Protobuf's JSON mapping gives a short form.</summary>
+    public bool HasShortForms { get; set; }
+
     /// <summary>Makes the buffer ready for the next value.</summary>
-    public void Clear() => (Length, Bytes, HasDates) = (0, null, false);
+    public void Clear()
+    {
+        Length = 0;
+        Bytes = null;
+        HasDates = false;
+        HasShortForms = false;
+    }
+
+    /// <summary>Takes back what was written after an earlier <see cref="Length"/>.</summary>
+    public void Truncate(int length) => Length = length;
 
     public void StartObject() => Raw("{"u8);
 

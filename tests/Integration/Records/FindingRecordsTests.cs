@@ -100,7 +100,7 @@ public sealed class FindingRecordsTests(RecordsNode node)
         foreach ((string query, int hits) in new[]
         {
             ("text=2027-01-02", 1), ("text=2027-01-02T09:00:00.5-01:00", 1), ("text=1798884000", 1),
-            ("text=500000000}}", 1), ("where=at>2027-01-01 and late=false", 1), ("where=at>2027-01-03", 0),
+            ("text=500000000},", 1), ("where=at>2027-01-01 and late=false", 1), ("where=at>2027-01-03", 0),
             ("where=at.seconds='1798884000'", 1), ("where=at!=2027-01-02T10:00:00.5Z", 0),
             ("where=late=true and at.seconds='1' and at>2027-01-01", 0),
         })
@@ -136,7 +136,7 @@ public sealed class FindingRecordsTests(RecordsNode node)
         await node.DoAsync($"produce stamp-keyed --tombstone --key {key}");
 
         foreach (string shown in (string[])
-            [key, """{"at":{"seconds":"60"}}""", """{"at":"1970-01-01T00:01:00Z","late":false}"""])
+            [key, """{"at":"1970-01-01T00:01:00Z","late":false}"""])
         {
             Assert.Equal("0,1,", (await node.DoAsync($"search stamp-keyed --key {shown} -f %o,")).Output);
         }

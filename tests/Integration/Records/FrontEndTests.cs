@@ -207,7 +207,7 @@ public sealed class FrontEndTests(RecordsNode node) : IAsyncLifetime
     [InlineData(
         "topics delete-records t --all --dry-run", "DELETE /v1/topics/t/records?dry_run=true", "", "10 records")]
     [InlineData(
-        "groups reset-offsets biling t --to-latest", "POST /v1/groups/biling/offsets:reset?dry_run=true",
+        "groups reset-offsets biling t --to-latest", "POST /v1/groups/biling/offsets:reset?dry_run=true&force=true",
         "{'to':'latest','topics':['t']}", "Did you mean")]
     [InlineData(
         "configs alter topic t --delete retention.ms --dry-run", "DELETE ~/topics/t/configs/retention.ms?dry_run=true",
@@ -228,7 +228,7 @@ public sealed class FrontEndTests(RecordsNode node) : IAsyncLifetime
         Assert.Equal(10, (await node.SearchAsync("t")).Hits.Length);
     }
 
-    /// <summary>Each of these calls succeeds in a released front end, so that one may only warn.</summary>
+    /// <summary>One front end may refuse such input and the other only warn, but both give the cause.</summary>
     [Theory]
     [InlineData("cluster unregister 1", "DELETE /v1/brokers/1?dry_run=true", "Broker 1 is")]
     [InlineData("search t --since 20260101", "GET /v1/topics/t/search?from_ms=20260101", "a date or")]

@@ -221,16 +221,16 @@ public sealed class SchemaRecordTests(RecordsNode node)
     }
 
     [Fact]
-    public async Task Protobuf_Defaults_StayOutOfAPipeOfConsume_AndBothFormsAreFound()
+    public async Task Protobuf_Defaults_AreShownInAPipeToo_AndThatFormIsFound()
     {
         byte id = (byte)(await node.RegisterAsync(
             "short-value", SchemaType.Protobuf, "syntax = 'proto3'; message M { int32 id = 1; bool paid = 2; }")).Id;
         byte[] bytes = [0, 0, 0, 0, id, 0, 8, 1];
         await node.ProduceAsync(new ProducerRecord { Topic = "short", Key = bytes, Value = bytes });
 
-        Assert.Equal("{\"id\":1}\n", (await node.DoAsync("consume short -f protobuf -o 0 -e")).Output);
+        Assert.Equal("{\"id\":1,\"paid\":false}\n", (await node.DoAsync("consume short -f protobuf -o 0 -e")).Output);
         Assert.Contains("\"paid\":false", (await node.RunAsync("consume short -o 0 -e", onTerminal: true)).Output);
-        Assert.Single((await node.SearchAsync("short", """key={"id":1}&text={"id":1}&where=paid=false""")).Hits);
+        Assert.Single((await node.SearchAsync("short", """key={"id":1,"paid":false}&where=paid=false""")).Hits);
     }
 
     [Theory]

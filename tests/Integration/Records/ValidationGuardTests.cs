@@ -79,7 +79,7 @@ public sealed class ValidationGuardTests(RecordsNode node) : IDisposable
 
         Assert.Contains("--compatibility-policy LENIENT", strict.Error);
         Assert.Contains("must be STRICT or LENIENT", mistyped.Error);
-        Assert.Equal([":.policy:open-value", "FULL"], set.Rows[^1]);
+        Assert.Equal([":.policy:open-value", "FULL", "LENIENT"], set.Rows[^1]);
         Assert.Contains("LENIENT", (await node.DoAsync("schemas config :.policy:open-value --output json")).Output);
         Assert.Contains(
             "LENIENT", (await node.RunAsync("schemas config :.policy:open-value", onTerminal: true)).Output);

@@ -64,7 +64,7 @@ public sealed class ChangingCommandsTests
         ("configs alter broker default --set num.io.threads=9", 0, "no effect: work runs on the .NET thread pool"),
         ("configs alter broker default --set kraftsharp.balance.enabled=true", 1, "is not known"),
         ("configs alter broker-logger 1 --set rooot=DEBUG", 1, "did you mean 'root'"),
-        ("configs alter group biling --set share.auto.offset.reset=earliest", 0, "Did you mean 'billing'?"),
+        ("configs alter group biling --set share.auto.offset.reset=earliest", 1, "Did you mean 'billing'?"),
         ("apply {dir}/same.yaml --execute", 0, "the cluster matches the file"),
         ("groups reset-offsets biling orders --to-earliest", 0, "Did you mean 'billing'? The reset creates a new"),
         ("groups reset-offsets billing --to-earliest --execute", 0, "Nothing moves"),
@@ -74,8 +74,8 @@ public sealed class ChangingCommandsTests
         ("groups remove-members biling --member gone", 1, "Did you mean 'billing'?"),
         ("groups remove-members billing --member gone", 1, "UNKNOWN_MEMBER_ID"),
         ("schemas register orders-value {dir}/order.avsc {registry}", 0, "Nothing to register"),
-        ("schemas delete oders-value {registry}", 1, "Did you mean 'orders-value'?"),
-        ("schemas config oders-value --compatibility NONE {registry}", 0, "Did you mean 'orders-value'?"),
+        ("schemas delete oders-value {registry}", 1, "did you mean 'orders-value'?"),
+        ("schemas config oders-value --compatibility NONE {registry}", 1, "Did you mean 'orders-value'?"),
         ("dead-letters replay carts", 0, "replayed 0 of 0"),
         ("backup prune {dir}/backup --older-than 1d --execute", 0, "removed 0 restore points"),
         ("restore {dir}/backup --topics oders --execute", 1, "no topic of the restore point matches"),
@@ -112,7 +112,8 @@ public sealed class ChangingCommandsTests
         ("tokens renew AAAA", 1, "DELEGATION_TOKEN_NOT_FOUND"),
         ("tokens expire AAAA", 1, "DELEGATION_TOKEN_NOT_FOUND"),
         ("transactions abort orders:0 --producer-id 7", 1, "no such open transaction"),
-        ("transactions fence paymnts", 0, "Did you mean 'payments'?"),
+        ("transactions fence paymnts", 1, "Did you mean 'payments'?"),
+        ("transactions fence paymnts --yes", 0, "Nothing to fence"),
     ];
 
     [Fact]

@@ -38,6 +38,16 @@ public sealed class ClusterChoiceTests(TwoClusters two) : IClassFixture<TwoClust
     }
 
     [Fact]
+    public async Task Profile_WithoutAnAddress_TakesThatOfItsConfig()
+    {
+        await File.WriteAllTextAsync(Fill("FILE"), Fill("bootstrap.servers = SECOND "));
+
+        await RunAsync("profiles set filed --command-config FILE");
+
+        Assert.Equal(Fill("SECOND"), Assert.Single((await RunAsync("profiles list")).Rows)[2]);
+    }
+
+    [Fact]
     public async Task Profile_FromCreationToDeletion_IsPrivateAndShowsNoSecret()
     {
         await File.WriteAllTextAsync(Fill("FILE"), "sasl.password=hush");

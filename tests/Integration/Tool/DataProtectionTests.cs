@@ -367,12 +367,12 @@ public sealed class DataProtectionTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Change_OfNothing_KeepsItsLineOnlyForScripts()
+    public async Task Change_OfNothing_PrintsNoLineOfSuccess()
     {
         const string Reset = "configs alter topic t --delete segment.ms";
         await CreateWithAgesAsync();
 
-        Assert.Equal("segment.ms reset to its default\n", (await RunAsync(Reset)).Output);
+        Assert.Equal("", (await RunAsync(Reset)).Output);
         Assert.False((await RunAsync($"{Reset} --output json")).Json[0].GetProperty("changed").GetBoolean());
         Assert.Equal("", (await TypeAsync(Reset, "")).Output);
     }
@@ -388,18 +388,20 @@ public sealed class DataProtectionTests : IAsyncLifetime
 
     [Theory]
     [InlineData("topics delete _schemas")]
-    [InlineData("topics delete-records _schemas --all")]
+    [InlineData("topics delete-records _schemas --all", "compact,delete")]
     [InlineData("topics alter _schemas -c cleanup.policy=delete")]
-    public async Task SchemasTopic_IsInternalAndGuarded(string command)
+    public async Task SchemasTopic_IsInternalAndGuarded(string command, string policy = "compact")
     {
-        await RunAsync("topics create _schemas -c cleanup.policy=compact");
+        await RunAsync($"topics create _schemas -c cleanup.policy={policy}");
         await _cluster.ProduceAsync("_schemas", "key", "value");
 
         ToolRun declined = await TypeAsync(command, "no\n");
 
         Assert.Equal(1, declined.Code);
         Assert.Contains("All schemas are lost", declined.Error);
-        Assert.True((await RunAsync("topics list --output json")).Json[0].GetProperty("internal").GetBoolean());
+        Assert.Empty((await RunAsync("topics list")).Rows);
+        Assert.True(
+            (await RunAsync("topics list --internal --output json")).Json[0].GetProperty("internal").GetBoolean());
         Assert.Equal(1, (await RunAsync(command)).Code);
         Assert.Contains("All schemas are lost", (await RunAsync($"{command} --yes")).Error);
     }

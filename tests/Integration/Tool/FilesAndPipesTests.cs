@@ -87,7 +87,8 @@ public sealed class FilesAndPipesTests(ToolCluster cluster) : IDisposable
 
         ToolRun closed = await ToolCluster.RunAsync(read, cluster.Bootstrap, "", null, isOutputClosed: () => true);
 
-        Assert.Equal(new ToolRun(0, "", ""), closed);
+        Assert.Equal((0, ""), (closed.Code, closed.Output));
+        Assert.Contains("--max-messages", closed.Error);
         Assert.Equal("1\n", (await cluster.RunAsync(read)).Output);
     }
 

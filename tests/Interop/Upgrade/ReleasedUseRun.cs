@@ -43,6 +43,13 @@ internal static class ReleasedUseRun
         kraftsharp consume loud --from-beginning --max-messages 10 | tail -1
         """;
 
+    /// <summary>The commands of the release's manual that docs/operate/upgrade.md tells its users to change.</summary>
+    private static readonly (string Old, string New)[] UpgradeSteps =
+    [
+        ("consume transfers --from-beginning -n 1",
+            "consume transfers --from-beginning -n 1 --isolation-level read_uncommitted"),
+    ];
+
     /// <param name="sources">The files of the release, with its samples built against this code.</param>
     public static async Task RunAsync(string sources, string oldTool, string newTool)
     {
@@ -82,6 +89,7 @@ internal static class ReleasedUseRun
         bool startsItself = steps.Any(step => step[0].StartsWith("kraftsharp dev up", StringComparison.Ordinal));
         string script = (startsItself ? "" : "kraftsharp dev up >&2 || exit\n")
             + string.Concat(steps.Select(step => $"{step[0]}\nprintf '\\036%s\\036' $?\n"));
+        script = UpgradeSteps.Aggregate(script, (text, step) => text.Replace(step.Old, step.New));
         string[] parts = (await RunScriptAsync(script, sources, tool)).Split('\u001e');
         Assert.Equal((2 * steps.Length) + 1, parts.Length);
         return [.. parts[..^1].Chunk(2).Select(pair => new Outcome(pair[0], pair[1]))];

@@ -37,6 +37,36 @@ public sealed class UsageTests
         Assert.Empty(output);
     }
 
+    [Theory]
+    [InlineData("topics ls", "'kraftsharp topics list'")]
+    [InlineData("topics --list --bootstrap-server b:1", "'kraftsharp topics list'")]
+    [InlineData("list topics", "'kraftsharp topics list'")]
+    [InlineData("topic ls", "'kraftsharp topics list'")]
+    [InlineData("topic consume orders", "kraftsharp: unknown command 'topic'; did you mean 'kraftsharp consume'?")]
+    [InlineData("group seek billing", "'kraftsharp groups reset-offsets")]
+    [InlineData("config", "did you mean configs?")]
+    [InlineData("prod", "did you mean produce")]
+    [InlineData("consume --topic orders", "'kraftsharp consume TOPIC'")]
+    [InlineData("produce -t orders", "'kraftsharp produce TOPIC'")]
+    [InlineData("groups reset-offsets --topic t --to-earliest", "'kraftsharp groups reset-offsets GROUP TOPIC'")]
+    [InlineData("topics create orders --replicas 3", "--replication-factor")]
+    [InlineData("topics list --brokers=b:1", "--bootstrap-server")]
+    [InlineData("consumer-groups --list", "'kraftsharp groups'")]
+    [InlineData("backup restore", "'kraftsharp restore'")]
+    [InlineData("health", "'kraftsharp cluster health'")]
+    [InlineData("status", "'kraftsharp cluster health'")]
+    [InlineData("lag", "'kraftsharp groups list'")]
+    [InlineData("-b b:1 -t orders -C", "'kraftsharp consume TOPIC")]
+    [InlineData("consume orders -c 3", "--max-messages")]
+    [InlineData("schemas register orders-value", "'file' missing")]
+    public async Task GuessedCommand_PointsToOurs(string line, string pointer)
+    {
+        (int code, _, string error) = await RunAsync(line.Split(' '));
+
+        Assert.Equal(2, code);
+        Assert.Contains(pointer, error);
+    }
+
     [Fact]
     public async Task GroupOfCommands_WithoutOne_ShowsWhichThereAre()
     {

@@ -53,13 +53,13 @@ internal sealed class ConsumeCommand
 
     private readonly Option<string> _isolation = new("--isolation-level")
     {
-        Description = "read_committed skips aborted transactions and waits for open ones",
-        DefaultValueFactory = _ => "read_uncommitted",
+        Description = "read_uncommitted includes open and aborted transactions",
+        DefaultValueFactory = _ => "read_committed",
     };
 
     private readonly Option<string?> _group = new("--group", "-g")
     {
-        Description = "Join this consumer group and commit offsets",
+        Description = "Join this consumer group, continue at its offsets, and commit the printed records",
     };
 
     private readonly Option<GroupProtocol> _protocol = new("--group-protocol")
@@ -205,8 +205,9 @@ internal sealed class ConsumeCommand
             return;
         }
 
-        if (options.GroupId is not null)
+        if (options.GroupId is { } group)
         {
+            await NoteCommitsAsync(context, group, partitions, cancellation);
             consumer.Subscribe(context.Required(_topics));
         }
         else
@@ -225,6 +226,33 @@ internal sealed class ConsumeCommand
 
         await new PartitionReading(context, consumer, printer, context.Value(_untilEnd) ? ends : null).RunAsync(
             admin, maxRecords, options.ApiTimeout, cancellation);
+    }
+
+    /// <summary>Tells the user that <c>--from-beginning</c> has no effect where the group has moved on, which would
+    /// look like a loss of the older records.</summary>
+    private async Task NoteCommitsAsync(
+        ToolContext context, string group, List<TopicPartition> partitions, CancellationToken cancellation)
+    {
+        if (!context.Value(_fromBeginning))
+        {
+            return;
+        }
+
+        try
+        {
+            await using KafkaAdmin side = context.SideAdmin(context.DetailTimeout);
+            var commits = await side.Groups.ListOffsetsAsync(group, partitions, requireStable: false, cancellation);
+            if (partitions.FindAll(one => commits.GetValueOrDefault(one).Offset > 0) is [_, ..] continued)
+            {
+                context.Warn($"--from-beginning has no effect in {TopicLookup.Name(continued)}, where group '{group}' "
+                    + "continues at its committed offsets. To read all records, leave out --group, or run 'kraftsharp "
+                    + $"groups reset-offsets {group} --to-earliest --execute' first");
+            }
+        }
+        catch (KafkaException)
+        {
+            // The consumer meets the same error, and reports it.
+        }
     }
 
     private async Task<List<TopicPartition>> PartitionsAsync(

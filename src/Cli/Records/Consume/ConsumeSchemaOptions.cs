@@ -74,8 +74,7 @@ internal sealed class ConsumeSchemaOptions
         Usage.RejectIf((path ?? subject) is null && context.IsGiven(_message), "--message needs --schema or --subject");
         if (path is null)
         {
-            return subject is null ? null : await schemas.ParseAsync(await schemas.LatestAsync(subject)
-                ?? throw new ToolException($"there is no subject '{subject}'", "'kraftsharp schemas list' shows them"));
+            return subject is null ? null : await schemas.ParseAsync(await schemas.RequireLatestAsync(subject));
         }
 
         SchemaDefinition schema = SchemaFiles.Read(path, type, references: null);

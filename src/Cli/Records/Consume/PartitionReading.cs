@@ -1,8 +1,10 @@
 using System.Diagnostics;
+using KRaftSharp.Cli.Output;
 using KRaftSharp.Cli.Topics;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Client.Consumer;
+using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Records;
 
 namespace KRaftSharp.Cli.Records.Consume;
@@ -16,6 +18,8 @@ internal sealed class PartitionReading(
     private static readonly TimeSpan PollTime = TimeSpan.FromMilliseconds(500);
 
     private readonly HashSet<TopicPartition> _skipped = [];
+    private readonly RecentPrints _recent = new();
+    private readonly Stopwatch _running = Stopwatch.StartNew();
     private long _left;
 
     private IEnumerable<TopicPartition> Unfinished => consumer.Assigned.Where(partition =>
@@ -26,6 +30,29 @@ internal sealed class PartitionReading(
     public async Task RunAsync(KafkaAdmin admin, long maxRecords, TimeSpan timeout, CancellationToken cancellation)
     {
         _left = maxRecords;
+        bool commits = consumer.Options.CommitsAutomatically;
+        try
+        {
+            await ReadAsync(admin, timeout, cancellation);
+            if (commits && printer.WrittenBytes > 0)
+            {
+                await OutputReader.ConfirmAsync(context, mustStay: _left > 0, cancellation);
+            }
+        }
+        catch (OutputClosedException) when (commits)
+        {
+            foreach ((TopicPartition partition, long offset) in
+                _recent.Starts.IntersectBy(consumer.Assigned, start => start.Key))
+            {
+                consumer.Seek(partition, offset);
+            }
+
+            OutputReader.WarnOfEarlyEnd(context);
+        }
+    }
+
+    private async Task ReadAsync(KafkaAdmin admin, TimeSpan timeout, CancellationToken cancellation)
+    {
         WaitWarnings waits = new(context);
         Stopwatch idle = Stopwatch.StartNew();
         while (_left > 0 && (consumer.Assigned.Count == 0 || Unfinished.Any()))
@@ -50,8 +77,25 @@ internal sealed class PartitionReading(
                     return;
                 }
 
+                await SkipBlockedAsync(cancellation);
                 idle.Restart();
             }
+        }
+    }
+
+    /// <summary>Stops the wait for the partitions in which an open transaction hides the rest of the records.</summary>
+    private async Task SkipBlockedAsync(CancellationToken cancellation)
+    {
+        var readable = await consumer.EndOffsetsAsync([.. Unfinished], cancellation);
+        TopicPartition[] blocked = [.. readable.Keys.Where(one => consumer.Position(one) >= readable[one].Offset)];
+        if (blocked.Length > 0)
+        {
+            _skipped.UnionWith(blocked);
+            CommandErrors.PrintError(
+                context, $"stopped at an open transaction in {TopicLookup.Name(blocked)}, so later records are missing",
+                ErrorCode.None, "'kraftsharp transactions list' shows it. --timeout-ms waits longer for its end, and "
+                + "--isolation-level read_uncommitted also prints open and aborted transactions");
+            context.ExitCode = CommandErrors.Failed;
         }
     }
 
@@ -61,10 +105,13 @@ internal sealed class PartitionReading(
         {
             foreach (PartitionRecords records in fetched.Partitions)
             {
+                _recent.Add(records.Partition, records.FirstOffset);
                 Print(records);
             }
 
             printer.Flush();
+            _recent.OnReaderSeen(
+                _running.Elapsed, printer.WrittenBytes, context.Configuration.CountUnreadOutput?.Invoke() ?? 0);
         }
         catch (IOException)
         {

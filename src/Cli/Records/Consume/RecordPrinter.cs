@@ -44,6 +44,9 @@ internal sealed class RecordPrinter : IAsyncDisposable
     /// </summary>
     public bool NeedsStoredValue => _isMessagePack || (_text is not null && _text.HasAny("x") && !_text.HasAny("sv"));
 
+    /// <summary>The bytes that have been written to the output.</summary>
+    public long WrittenBytes { get; private set; }
+
     /// <returns>False if the record was skipped.</returns>
     /// <exception cref="FormatException">The value does not match the format.</exception>
     public bool Print(in PrintedRecord record)
@@ -91,6 +94,7 @@ internal sealed class RecordPrinter : IAsyncDisposable
     public void Flush()
     {
         _output.Write(_line.WrittenSpan);
+        WrittenBytes += _line.Length;
         _line.Clear();
     }
 

@@ -1,3 +1,4 @@
+using KRaftSharp.Cli.Output;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Client.Consumer;
@@ -47,7 +48,11 @@ internal static class ShareReading
         consumer.Subscribe(topics);
         try
         {
-            await PrintAsync(consumer, maxRecords, printer, new(context), cancellation);
+            await PrintAsync(context, consumer, maxRecords, printer, cancellation);
+        }
+        catch (OutputClosedException)
+        {
+            OutputReader.WarnOfEarlyEnd(context);
         }
         finally
         {
@@ -82,13 +87,15 @@ internal static class ShareReading
     }
 
     private static async Task PrintAsync(
-        KafkaShareConsumer consumer, long left, RecordPrinter printer, WaitWarnings waits,
+        ToolContext context, KafkaShareConsumer consumer, long left, RecordPrinter printer,
         CancellationToken cancellation)
     {
+        WaitWarnings waits = new(context);
         while (left > 0)
         {
             IReadOnlyList<ConsumerRecord> records = await consumer.PollAsync(PollTime, cancellation);
             await waits.UpdateAsync(consumer.WaitReason);
+            bool isFirstPrint = printer.WrittenBytes == 0 && records.Count > 0;
             AcknowledgeType[] results = new AcknowledgeType[records.Count];
             for (int i = 0; i < records.Count; i++)
             {
@@ -102,6 +109,10 @@ internal static class ShareReading
             }
 
             printer.Flush();
+
+            // An accepted record cannot be taken back. A reader such as head gets the time to end only after the first
+            // records, because that wait would slow down every later poll.
+            await OutputReader.ConfirmAsync(context, mustStay: isFirstPrint && left > 0, CancellationToken.None);
             for (int i = 0; i < records.Count; i++)
             {
                 consumer.Acknowledge(records[i], results[i]);

@@ -140,11 +140,8 @@ internal sealed class KeyLookup(ToolContext context, RemoteSchemas schemas, Read
                 if (!_hasRegistryFailed && schemas.Guess(frame, partition.Topic, isKey: true) is { } schema)
                 {
                     type = SchemaCodec.TypeNameOf(schema.Parsed, record.Key, header);
-                    return wanted.Names(schema.Decode(record.Key, header, withDefaults: false).Span, isDecoded: true)
-                        || wanted.Names(schema.Decode(record.Key, header, withDefaults: true).Span, isDecoded: true)
-                        || wanted.Names(
-                            schema.Decode(record.Key, header, withDefaults: true, withDates: true).Span,
-                            isDecoded: true);
+                    return wanted.Names(schema.Decode(record.Key, header).Span, isDecoded: true)
+                        || wanted.Names(schema.Decode(record.Key, header, withDates: true).Span, isDecoded: true);
                 }
             }
             catch (Exception error) when (error is FormatException || RemoteSchemas.IsFailure(error))

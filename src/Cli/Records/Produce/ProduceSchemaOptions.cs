@@ -129,7 +129,7 @@ internal sealed class ProduceSchemaOptions
         else
         {
             subject ??= await schemas.SubjectNameAsync(topic, isKey: false);
-            used = await registry.GetVersionAsync(Known(subject), null, cancellation);
+            used = await schemas.RequireLatestAsync(Known(subject));
         }
 
         return used.Schema.Type == type

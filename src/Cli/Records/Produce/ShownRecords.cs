@@ -44,7 +44,7 @@ internal sealed class ShownRecords(RemoteSchemas schemas, Action<string> warn)
         }
         else if ((schema = Choose(record.Topic, isKey, stored, header, isCopy)) is not null)
         {
-            original = schema.Decode(stored.Bytes, header, withDefaults: true);
+            original = schema.Decode(stored.Bytes, header);
             if (isCopy && SubjectOf(record.Topic, isKey).IsKnown && !IsVersion(schema, record.Topic, isKey))
             {
                 WarnOnce($"warning: the records keep their schemas, although no subject of topic '{record.Topic}' has "
@@ -65,8 +65,7 @@ internal sealed class ShownRecords(RemoteSchemas schemas, Action<string> warn)
         }
 
         byte[] json = JsonOf(shown, wasString: original.Span is [(byte)'"', ..]);
-        bool isUnchanged = AreSame(json, original)
-            || (schema is not null && AreSame(json, schema.Decode(stored.Bytes, header, withDefaults: false)));
+        bool isUnchanged = AreSame(json, original);
         if (!isUnchanged && (shown.ValueKind == JsonValueKind.Null || stored.Format == StoredForm.Json))
         {
             return record;

@@ -8,6 +8,7 @@ using KRaftSharp.Registry.State;
 using KRaftSharp.Schemas;
 using KRaftSharp.Schemas.Core;
 using KRaftSharp.Schemas.Text;
+using RegistryErrors = KRaftSharp.Cli.Subjects.RegistryErrors;
 
 namespace KRaftSharp.Cli.Records.Schemas;
 
@@ -17,8 +18,11 @@ internal sealed record LoadedSchema(RegisteredSchema Registered, ParsedSchema Pa
     private const int MaxJsonBytes = 256 * 1024 * 1024;
 
     /// <exception cref="FormatException">The data does not match the schema.</exception>
-    public ReadOnlyMemory<byte> Decode(
-        ReadOnlySpan<byte> data, ReadOnlySpan<byte> header, bool withDefaults, bool withDates = false)
+    public ReadOnlyMemory<byte> Decode(ReadOnlySpan<byte> data, ReadOnlySpan<byte> header, bool withDates = false) =>
+        Decode(data, header, withDefaults: true, withDates);
+
+    private ReadOnlyMemory<byte> Decode(
+        ReadOnlySpan<byte> data, ReadOnlySpan<byte> header, bool withDefaults, bool withDates)
     {
         JsonOutput json = new(MaxJsonBytes);
         try
@@ -46,8 +50,6 @@ internal readonly record struct TopicSubject(string Name, bool IsKnown, SchemaTy
 internal sealed class RemoteSchemas(ToolContext context, RegistryOption option, CancellationToken cancellation)
     : IDisposable
 {
-    private const int UnknownSubject = 40401;
-
     // The cache needs a limit, because the first bytes of records without a schema can look like any number of
     // different schema ids.
     private const int MaxKnown = 1000;
@@ -105,11 +107,15 @@ internal sealed class RemoteSchemas(ToolContext context, RegistryOption option, 
         {
             return await (await ConnectAsync()).GetVersionAsync(subject, null, cancellation);
         }
-        catch (SchemaRegistryException error) when (error.ErrorCode == UnknownSubject)
+        catch (SchemaRegistryException error) when (error.ErrorCode == RegistryErrors.UnknownSubject)
         {
             return null;
         }
     }
+
+    /// <exception cref="ToolException">There is no such subject.</exception>
+    public async Task<RegisteredSchema> RequireLatestAsync(string subject) => await LatestAsync(subject)
+        ?? throw await RegistryErrors.OfUnknownSubjectAsync(await ConnectAsync(), subject, cancellation);
 
     /// <summary>Returns the subject by which to encode a topic's keys or values, as its <see cref="SubjectRule"/> says.
     /// Returns null if that depends on the name of the record's type.</summary>

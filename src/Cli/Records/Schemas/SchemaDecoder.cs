@@ -67,8 +67,7 @@ internal sealed class SchemaDecoder(ToolContext context, RemoteSchemas schemas)
         {
             (LoadedSchema Schema, byte[] Header)? chosen = isKey ? null : Chosen;
             LoadedSchema schema = chosen?.Schema ?? Find(bytes, header, topic, isKey, mode);
-            ReadOnlyMemory<byte> json = schema.Decode(
-                bytes, chosen is null ? header : chosen.Value.Header, context.Screen.IsForPerson, ShowsDates);
+            ReadOnlyMemory<byte> json = schema.Decode(bytes, chosen is null ? header : chosen.Value.Header, ShowsDates);
             _decoded.Add((topic, isKey));
             RegisteredSchema known = schema.Registered;
             string format = SchemaFiles.Formats[(int)known.Schema.Type];

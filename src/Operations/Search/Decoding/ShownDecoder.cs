@@ -34,18 +34,13 @@ internal sealed record ShownDecoder(string Topic)
         return ShowsMessagePack && MessagePack?.Decode(bytes, check) is { } json ? new(json, null) : null;
     }
 
-    /// <summary>Returns the JSON of a decoded key or value as a terminal and the console show it, with dates as text.
-    /// Returns null if it has no date.</summary>
+    /// <summary>Returns the JSON of a decoded key or value as a terminal and the console show it, with dates as text
+    /// and the well-known types of Protobuf in their short forms. Returns null if it has neither.</summary>
     public byte[]? WithDates(
         ReadOnlySpan<byte> bytes, bool isKey, ReadOnlySpan<byte> idHeader, ShownJson? shown, Action? check) =>
-        shown?.Schema is { HasDates: true }
+        shown?.Schema is { HasDates: true } or { HasShortForms: true }
             ? Schemas!.Decode(Topic, isKey, bytes, idHeader, check, withDefaults: true, withDates: true)?.Json
             : null;
-
-    /// <summary>Returns Protobuf as <c>consume</c> writes it to a pipe, or null for another format.</summary>
-    public byte[]? WithoutDefaults(
-        ReadOnlySpan<byte> bytes, bool isKey, ReadOnlySpan<byte> idHeader, ShownJson? shown, Action? check) =>
-        shown?.Schema is { IsProtobuf: true } ? Schemas!.Decode(Topic, isKey, bytes, idHeader, check)?.Json : null;
 
     /// <summary>Returns true if a key or value that no schema has decoded seems to have one.</summary>
     /// <remarks>A number of eight bytes, such as a timestamp, can begin like a schema id, and many topics have such

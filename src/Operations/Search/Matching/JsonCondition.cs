@@ -22,6 +22,7 @@ internal sealed partial class JsonCondition
     private readonly TextPattern? _literalText;
     private readonly ShownText? _contained;
     private readonly JsonTime? _time;
+    private readonly decimal? _seconds;
 
     /// <param name="ignoresCase">Applies to the value. The names in the path are always exact.</param>
     /// <exception cref="FormatException">The text is not a condition.</exception>
@@ -75,6 +76,8 @@ internal sealed partial class JsonCondition
         _literalText = new TextPattern(Encoding.UTF8.GetString(_literal), isRegex: false, ignoresCase);
         _contained = _operator is "~" ? new(_literalText.Text, isRegex: false, ignoresCase) : null;
         Uuid = _type == JsonTokenType.String && WholeValue.Of(_literalText.Text) is { IsTime: false } id ? id : null;
+
+        _seconds = SecondsOf(_literal);
 
         // A date is ordered to a timestamp as text, so it stands for the start of its day.
         _time = JsonTime.Parse(_literal);
@@ -136,20 +139,34 @@ internal sealed partial class JsonCondition
 
     /// <summary>Checks a document. A missing field, and bytes that are not JSON, never match.</summary>
     /// <param name="seen">Gains the <see cref="Evidence"/> of the document.</param>
-    /// <param name="dated">The document with the dates of its schema as text, if it has any.</param>
+    /// <param name="dated">The document with its dates as text and with Protobuf's short forms, if it has any.</param>
     public bool IsMatch(ReadOnlySpan<byte> json, ref long seen, byte[]? dated = null)
     {
-        if (dated is null || !MayCompareDates)
+        if (dated is null)
         {
             return Visit(json, null, ref seen);
         }
 
-        // Only the document without dates has the fields of Protobuf's Timestamp, such as $.at.seconds.
-        long found = 0;
-        bool isMatch = Visit(dated, null, ref found)
-            || ((_operator is "~" || !Evidence.Has(found, Evidence.Field(Index))) && Visit(json, null, ref found));
-        seen |= found;
-        return isMatch;
+        long inDated = 0;
+        bool isMatch = Visit(dated, null, ref inDated);
+        seen |= inDated;
+
+        // Only the other document has a date of Avro as a number, and the inner fields of a short form, such as
+        // $.at.seconds or $.coupon.value.
+        bool isNumber = _type == JsonTokenType.Number;
+        bool isCompared = Evidence.Has(inDated, isNumber ? Evidence.Comparable(Index) : Evidence.Field(Index));
+        bool mayMatchPlain = !isMatch && (isNumber || _operator is "~");
+        if (isCompared && !mayMatchPlain)
+        {
+            return isMatch;
+        }
+
+        long inPlain = 0;
+        bool isPlainMatch = Visit(json, null, ref inPlain);
+        seen |= inPlain;
+        return Evidence.Has(inPlain, isCompared ? Evidence.Comparable(Index) : Evidence.Field(Index))
+            ? isPlainMatch
+            : isMatch;
     }
 
     /// <summary>Collects missing evidence from a document whose result other conditions have decided.</summary>
@@ -264,6 +281,7 @@ internal sealed partial class JsonCondition
         int? order = timeOrder ?? _type switch
         {
             _ when Uuid?.IsEqualTo(value) == true => 0,
+            _ when _seconds is { } wanted && SecondsOf(value) is { } seconds => seconds.CompareTo(wanted),
             not JsonTokenType.Number => type == _type ? _literalText!.OrderOf(value) : null,
             _ when new JsonNumber(value) is { IsValid: true } number => number.CompareTo(new JsonNumber(_literal)),
             _ => null,
@@ -288,6 +306,15 @@ internal sealed partial class JsonCondition
         seen |= isComparable && (isMatch || time is null || timeOrder is not null) ? Evidence.Comparable(Index) : 0;
         return isMatch;
     }
+
+    /// <summary>Reads a Duration of Protobuf. As text, 90s would sort after 100s, and 1.5s would differ from 1.500s.
+    /// </summary>
+    private static decimal? SecondsOf(ReadOnlySpan<byte> text) =>
+        text is [.. var number, (byte)'s'] && decimal.TryParse(
+            number, NumberStyles.AllowLeadingSign | NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture,
+            out decimal seconds)
+            ? seconds
+            : null;
 
     private static (byte[]? Name, int Index) ReadStep(ref ReadOnlySpan<char> rest)
     {

@@ -54,7 +54,7 @@ internal sealed partial class JsonFilter
     /// <param name="seen">Gains the <see cref="Evidence"/> of the document.</param>
     /// <param name="isNeeded">False if other conditions have decided. The call then only collects evidence, and
     /// returns false.</param>
-    /// <param name="dated">The document with the dates of its schema as text, if it has any.</param>
+    /// <param name="dated">The document with its dates as text and with Protobuf's short forms, if it has any.</param>
     public bool IsMatch(ReadOnlySpan<byte> json, ref long seen, bool isNeeded = true, byte[]? dated = null)
     {
         if (_condition is not null && isNeeded)
@@ -63,7 +63,7 @@ internal sealed partial class JsonFilter
         }
 
         _condition?.Observe(json, ref seen);
-        _condition?.Observe(_condition.MayCompareDates ? dated : null, ref seen);
+        _condition?.Observe(dated, ref seen);
         bool isMatch = false;
         foreach (List<JsonFilter> parts in _alternatives)
         {

@@ -129,9 +129,9 @@ internal sealed record RecordFilter(string Topic)
         ReadOnlySpan<byte> json = !record.HasValue && Array.Exists(Fields, static one => one.FindsTombstones)
             ? "null"u8
             : Decoder.FieldsOf(record.Value, value, check);
-        byte[]? dated = value?.Schema is { HasDates: true } && Array.Exists(Fields, static one => one.MayCompareDates)
-            ? WithDates(record, isKey: false, value, check)
-            : null;
+        bool needsDated = value?.Schema is { } schema && (schema.HasShortForms
+            || (schema.HasDates && Array.Exists(Fields, static one => one.MayCompareDates)));
+        byte[]? dated = needsDated ? WithDates(record, isKey: false, value, check) : null;
         foreach (JsonFilter condition in Fields)
         {
             isMatch = condition.IsMatch(json, ref seen, isNeeded: isMatch, dated);
@@ -172,8 +172,7 @@ internal sealed record RecordFilter(string Topic)
             ? IsStoredAs(wanted, record.Key)
             : IsDecodedAs(wanted, key.Json) || wanted.Forms.Names(record.Key)
                 || (key.Schema is null && wanted.Names(record.Key, isDecoded: false))
-                || IsDecodedAs(wanted, WithDates(record, isKey: true, key, check))
-                || IsDecodedAs(wanted, WithoutDefaults(record, isKey: true, key, check));
+                || IsDecodedAs(wanted, WithDates(record, isKey: true, key, check));
         if (!isMatch && !Evidence.Has(seen, Evidence.SimilarKey) && (wanted.Forms.IsNumberLikeText(record.Key)
             || wanted.IsFieldOf(shown is null ? record.Key : shown.Value.Json)))
         {
@@ -197,9 +196,8 @@ internal sealed record RecordFilter(string Topic)
         if ((mayBeStored && (schema is null ? pattern.IsIn(stored, shown is not null) : IsInBytes(pattern, schema)))
             || pattern.Forms.AreIn(stored)
             || (shown is { } decoded && pattern.IsIn(decoded.Json))
-            || (pattern.MayBeDate && WithDates(record, isKey, shown, check) is { } dated && pattern.IsIn(dated))
-            || (pattern.MaySpanFields && WithoutDefaults(record, isKey, shown, check) is { } piped
-                && pattern.IsIn(piped)))
+            || ((pattern.MayBeDate || schema is { HasShortForms: true })
+                && WithDates(record, isKey, shown, check) is { } dated && pattern.IsIn(dated)))
         {
             return true;
         }
@@ -213,11 +211,6 @@ internal sealed record RecordFilter(string Topic)
     private byte[]? WithDates(in RecordView record, bool isKey, ShownJson? shown, Action? check) => shown is null
         ? null
         : Decoder.WithDates(isKey ? record.Key : record.Value, isKey, SchemaIdHeader.Of(record, isKey), shown, check);
-
-    private byte[]? WithoutDefaults(in RecordView record, bool isKey, ShownJson? shown, Action? check) => shown is null
-        ? null
-        : Decoder.WithoutDefaults(
-            isKey ? record.Key : record.Value, isKey, SchemaIdHeader.Of(record, isKey), shown, check);
 
     private ShownJson? Decode(in RecordView record, bool isKey, ref long seen, Action? check)
     {

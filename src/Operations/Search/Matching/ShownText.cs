@@ -55,7 +55,6 @@ internal sealed partial class ShownText
                 LastWordOf(normal, ignoresCase));
         }
 
-        MaySpanFields = isRegex || text.AsSpan().ContainsAny(",{}");
         MayBeDate = isRegex || text.Any(char.IsAsciiDigit);
         Forms = new(isRegex ? "" : text, isWhole: false);
         Value = isRegex ? null : WholeValue.Of(text);
@@ -64,9 +63,6 @@ internal sealed partial class ShownText
     public string Text => _spellings[0].Text;
 
     public bool IsRegex => _spellings[0].IsRegex;
-
-    /// <summary>True if a match can reach beyond one field, so that it depends on which fields are shown.</summary>
-    public bool MaySpanFields { get; }
 
     /// <summary>True if a match can depend on whether dates are shown as numbers or as text.</summary>
     public bool MayBeDate { get; }

@@ -1,4 +1,5 @@
 using KRaftSharp.Schemas.Core;
+using KRaftSharp.Schemas.Text;
 using static KRaftSharp.Tests.Unit.Schemas.SampleSchemas;
 
 namespace KRaftSharp.Tests.Unit.Schemas.Protobuf;
@@ -52,6 +53,38 @@ public sealed class ProtobufJsonTests
 
         Assert.Equal(Json($"{{'my_field':{expected}}}"), json);
         Assert.Equal(json, schema.Decode(Encode(schema, json), [0]));
+    }
+
+    [Theory]
+    [InlineData("@StringValue", "''", true)]
+    [InlineData("@Int64Value", "'7'", true)]
+    [InlineData("repeated @BoolValue", "[true,false]", true)]
+    [InlineData("@Timestamp", "'1970-01-01T00:00:01.500Z'", true)]
+    [InlineData("@Duration", "'90s'", true)]
+    [InlineData("@Duration", "'-0.000250s'", true)]
+    [InlineData("@FieldMask", "'a.fooBar,b'", true)]
+    [InlineData("@Struct", "{}", true)]
+    [InlineData("@Struct", "{'a':[1.5,'b',null,true,{'bool_value':true}]}", true)]
+    [InlineData("@Value", "null", true)]
+    [InlineData("@Any", "{'@type':'t/google.protobuf.Duration','value':'1s'}", true)]
+    [InlineData("@Duration", "{'seconds':'1','nanos':-1}", false)]
+    [InlineData("@FieldMask", "{'paths':['fooBar']}", false)]
+    [InlineData("@Int32Value", "{'value':1,'@unknown':'EAE='}", false)]
+    [InlineData("@Value", "{'@unknown':''}", false)]
+    [InlineData("@Struct", "{'fields':{'a':{'bool_value':true},'b':{'number_value':'NaN'}}}", false)]
+    [InlineData("@Value", "{'struct_value':{'fields':{'bool_value':{'bool_value':true}}}}", false)]
+    [InlineData("@Any", "{'type_url':'t/Unknown','value':'CAE='}", false)]
+    [InlineData("@Any", "{'type_url':'t/google.protobuf.Duration','value':'CA=='}", false)]
+    public void WellKnownType_ForAPerson_IsShortOnlyIfThatIsExact(string type, string given, bool isShort)
+    {
+        ParsedSchema schema = SchemaOf(type);
+        string json = Json($"{{'my_field':{given}}}");
+        JsonOutput shown = new();
+
+        schema.Decode(Encode(schema, json), [0], shown, withDates: true);
+
+        Assert.Equal(json, shown.ToString());
+        Assert.Equal(isShort, json != schema.Decode(Encode(schema, json), [0]) || given is "{}");
     }
 
     [Theory]

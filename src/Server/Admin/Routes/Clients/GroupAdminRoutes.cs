@@ -26,7 +26,7 @@ internal sealed class GroupAdminRoutes(AdminServices services)
             + "A timestamp is in Unix milliseconds.", ResetAsync)
         {
             Body = AdminJson.Default.ResetOffsetsBody, Response = AdminJson.Default.IReadOnlyListOffsetChange,
-            Query = [AdminQuery.DryRun],
+            Query = [AdminQuery.DryRun, EffectReview.Force],
         },
     ];
 

@@ -168,7 +168,8 @@ export function balancePage(view) {
   }
   return [
     hint('A cluster is even if each broker is within 10 % of the mean in bytes, replicas and preferred leaders.'),
-    view.panel(() => get('/v1/balance/plan'), evenness, /** @type {object} */ ({ every: 10_000, events: ['balanced'] })),
+    view.panel(() => get('/v1/balance/plan'), evenness,
+      /** @type {object} */ ({ every: 10_000, events: ['balanced'] })),
     view.panel(() => get('/v1/balance'), followRun, /** @type {object} */ ({ every: 1000 })),
     placementSections(view),
   ];

@@ -233,6 +233,9 @@ public sealed class FrontEndTests(RecordsNode node) : IAsyncLifetime
     [InlineData("cluster unregister 1", "DELETE /v1/brokers/1?dry_run=true", "Broker 1 is")]
     [InlineData("search t --since 20260101", "GET /v1/topics/t/search?from_ms=20260101", "a date or")]
     [InlineData("transactions fence typo", "POST /v1/transactions/typo:abort", "ransactional")]
+    [InlineData(
+        "transactions abort t:0 --start-offset 0",
+        "POST /v1/topics/t/partitions/0/hanging-transaction:abort?start_offset=0", "open transaction")]
     [InlineData("users remove none --dry-run", "POST /v1/users/none:remove?dry_run=true", "would end 0 SCRAM")]
     public async Task DoubtfulInput_IsNamedByBoth(string command, string request, string cause)
     {

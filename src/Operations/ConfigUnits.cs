@@ -41,16 +41,26 @@ public static class ConfigUnits
         }
 
         decimal? number = unit.Ms > 0 ? Amounts.ParseDuration(text) / unit.Ms : ParseSize(text, unit);
-        string examples = unit.Ms > 0 ? "a duration such as 90s, 15m, 12h or 30d" : "a size such as 500MB or 10GiB";
         return number switch
         {
-            null => throw Invalid($"write {examples}, or a whole number of {unit.Name}"),
+            null => throw Invalid(unit.Advice),
             > long.MaxValue => throw Invalid("it is too large"),
             _ when number % 1 != 0 => throw Invalid($"it is not a whole number of {unit.Name}"),
             _ => ((long)number.Value).ToString(CultureInfo.InvariantCulture),
         };
 
         FormatException Invalid(string reason) => new($"Invalid value {text} for {key}: {reason}");
+    }
+
+    /// <summary>Works like <see cref="Resolve"/> for a field of a form, and also rejects words such as "two days". The
+    /// broker's message for them would name a type of Java, and none of the units.</summary>
+    /// <exception cref="FormatException">The value is no amount of the key's unit.</exception>
+    internal static string ResolveTyped(string key, string value)
+    {
+        string resolved = Resolve(key, value);
+        return UnitOf(key) is { } unit && resolved.Any(char.IsLetter)
+            ? throw new FormatException($"Invalid value {value.Trim()} for {key}: {unit.Advice}")
+            : resolved;
     }
 
     /// <summary>Returns a value such as "30 days" or "1 GiB"; null if it is no duration or size.</summary>
@@ -120,5 +130,10 @@ public static class ConfigUnits
     };
 
     /// <param name="Ms">The length of a unit of time; 0 for bytes.</param>
-    private sealed record Unit(string Name, long Ms);
+    private sealed record Unit(string Name, long Ms)
+    {
+        public string Advice =>
+            $"write {(Ms > 0 ? "a duration such as 90s, 15m, 12h or 30d" : "a size such as 500MB or 10GiB")}, "
+            + $"or a whole number of {Name}";
+    }
 }

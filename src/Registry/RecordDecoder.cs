@@ -12,6 +12,9 @@ public sealed record DecodedRecord(int Id, string Type, string Subject, int Vers
     /// <summary>A hash of the schema, which unlike the id is the same in every registry.</summary>
     public Guid Guid { get; init; }
 
+    /// <summary>True if the version was deleted softly, so that its subject no longer lists it.</summary>
+    public bool IsDeleted { get; init; }
+
     /// <summary>The contents of the parts that are only bytes, such as the value of a Protobuf Any.</summary>
     public IReadOnlyList<byte[]> Bytes { get; init; } = [];
 
@@ -80,6 +83,7 @@ public sealed class RecordDecoder
             return new(version.Id, version.Content.Type, version.Subject, version.Version, json.Written.ToArray())
             {
                 Guid = version.Guid,
+                IsDeleted = version.IsDeleted,
                 Bytes = fields,
                 HasDates = json.HasDates,
                 HasShortForms = json.HasShortForms,

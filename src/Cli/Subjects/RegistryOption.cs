@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Runtime.CompilerServices;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Client.Metadata;
 using KRaftSharp.Client.SchemaRegistry;
@@ -10,6 +11,7 @@ namespace KRaftSharp.Cli.Subjects;
 internal sealed class RegistryOption
 {
     private const int UsualPort = 8081;
+    private const string AdminPath = "/v1/schema-registry";
 
     public Option<string?> Url { get; } = new("--registry")
     {
@@ -33,35 +35,54 @@ internal sealed class RegistryOption
     {
         await using KafkaAdmin admin = context.Admin(warns: false);
         string cluster = (await admin.Cluster.DescribeAsync(cancellation: cancellation)).ClusterId;
-        HashSet<Uri> tried = [];
         List<string> failures = [];
-        string hint = "give its address with --registry URL; a node serves it on schema.registry.listeners";
-        await foreach ((BrokerNode broker, _, Uri[]? urls) in AdminEndpoints.ReadListenersAsync(
-            context, admin, [OwnConfigs.RegistryListeners, OwnConfigs.RegistryOptionalListeners], cancellation))
+        string hint = "give its address with --registry URL; a node serves it on schema.registry.listeners, and at "
+            + $"the path {AdminPath} of its console";
+        await foreach (Uri url in CandidatesAsync(context, admin, cancellation).Distinct())
         {
-            foreach (Uri url in (urls ?? [new UriBuilder("http", broker.Host, UsualPort).Uri]).Where(tried.Add))
+            try
             {
-                try
+                using SchemaRegistryClient registry = Connect(context.Config(warns: false), url.AbsoluteUri);
+                string? owner = await registry.GetClusterIdAsync(cancellation);
+                if (owner == cluster)
                 {
-                    using SchemaRegistryClient registry = Connect(context.Config(warns: false), url.AbsoluteUri);
-                    string? owner = await registry.GetClusterIdAsync(cancellation);
-                    if (owner == cluster)
-                    {
-                        return url.AbsoluteUri;
-                    }
+                    return url.AbsoluteUri;
+                }
 
-                    failures.Add($"{url.Authority} belongs to cluster {owner}");
-                }
-                catch (SchemaRegistryException error)
-                {
-                    failures.Add(error.ErrorCode == 0 ? error.Message : $"{url.Authority}: {error.Message}");
-                    hint = error.ErrorCode is 401 or 403 ? RegistryErrors.Explain(error)!.Hint : hint;
-                }
+                failures.Add($"{url.Authority} belongs to cluster {owner}");
+            }
+            catch (SchemaRegistryException error)
+            {
+                failures.Add(error.ErrorCode == 0 ? error.Message : $"{url.Authority}: {error.Message}");
+                hint = error.ErrorCode is 401 or 403 ? RegistryErrors.Explain(error)!.Hint : hint;
             }
         }
 
         throw new ToolException(
             string.Join("; ", failures.Prepend($"found no schema registry of cluster {cluster}")), hint);
+    }
+
+    // A node without a listener for the registry still serves it on its admin endpoint.
+    private static async IAsyncEnumerable<Uri> CandidatesAsync(
+        ToolContext context, KafkaAdmin admin, [EnumeratorCancellation] CancellationToken cancellation)
+    {
+        await foreach ((BrokerNode broker, _, Uri[]? urls) in AdminEndpoints.ReadListenersAsync(
+            context, admin, [OwnConfigs.RegistryListeners, OwnConfigs.RegistryOptionalListeners], cancellation))
+        {
+            foreach (Uri url in urls ?? [new UriBuilder("http", broker.Host, UsualPort).Uri])
+            {
+                yield return url;
+            }
+        }
+
+        await foreach ((_, _, Uri[]? urls) in AdminEndpoints.ReadListenersAsync(
+            context, admin, [OwnConfigs.AdminAdvertised, OwnConfigs.AdminListeners], cancellation))
+        {
+            foreach (Uri url in urls ?? [])
+            {
+                yield return new Uri(url, AdminPath);
+            }
+        }
     }
 
     public static SchemaRegistryClient Connect(ClientConfig client, string urls)

@@ -1,6 +1,7 @@
 using System.Globalization;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Client.Metadata;
+using KRaftSharp.Quorum.Topics;
 
 namespace KRaftSharp.Operations.Effects;
 
@@ -83,6 +84,12 @@ internal static class TopicEffects
                 + (kept > 0 ? $", and keeps {Amounts.Of(kept, "record")}." : ".")),
         ],
     };
+
+    /// <summary>Guards the registry's topic. The brokers themselves refuse writes to the other internal topics.
+    /// </summary>
+    public static IEnumerable<Effect> OfWrite(string topic) => topic == SchemasTopic.Name
+        ? [Effect.Harm($"'{topic}' is an internal topic. A record from outside can replace or delete schemas.")]
+        : [];
 
     public static IEnumerable<Effect> OfGrowth(string topic) => InternalTopics.LossByGrowthOf(topic) is { } loss
         ? [Effect.Harm($"'{topic}' is an internal topic. {loss} Partitions cannot be removed again.")]

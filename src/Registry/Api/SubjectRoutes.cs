@@ -11,8 +11,7 @@ internal static class SubjectRoutes
     [
         new("GET", "subjects", List),
         new("POST", "subjects/*", LookUp) { IsWrite = false },
-        new("DELETE", "subjects/*", call =>
-            Deletions.DeleteSubject(WarnIfEnforced(call), call.Subject, call.Flag("permanent"))),
+        new("DELETE", "subjects/*", DeleteSubject),
         new("GET", "subjects/*/topics", EnforcingTopics),
         new("GET", "topics/*/subjects/key", call => OfTopic(call, isKey: true)),
         new("GET", "topics/*/subjects/value", call => OfTopic(call, isKey: false)),
@@ -20,8 +19,7 @@ internal static class SubjectRoutes
         new("GET", "subjects/*/versions", Versions),
         new("POST", "subjects/*/versions", Register),
         new("GET", "subjects/*/versions/*", call => call.Describe(Version(call, call.WithDeleted))),
-        new("DELETE", "subjects/*/versions/*", call =>
-            Deletions.DeleteVersion(WarnIfEnforced(call), call.VersionKey, call.Flag("permanent"))),
+        new("DELETE", "subjects/*/versions/*", call => DeleteVersion(call)),
         new("GET", "subjects/*/versions/*/schema", call => call.TextOf(Version(call, call.WithDeleted))),
         new("GET", "subjects/*/versions/*/referencedby", call => call.Page(
             call.State.ReferrersOf(Version(call, withDeleted: true))
@@ -54,6 +52,30 @@ internal static class SubjectRoutes
         return new JsonMap().Set("subject", call.Query("id") is { } id
             ? rule.Find(call.State, new(RegistryCall.Number(id), null))?.Subject
             : rule.SubjectIn(call.State, call.Query("type")));
+    }
+
+    private static List<int> DeleteSubject(RegistryCall call)
+    {
+        RequireExpectedId(call, new(call.Subject, VersionKey.Latest));
+        return Deletions.DeleteSubject(WarnIfEnforced(call), call.Subject, call.Flag("permanent"));
+    }
+
+    private static int DeleteVersion(RegistryCall call)
+    {
+        RequireExpectedId(call, call.VersionKey);
+        return Deletions.DeleteVersion(WarnIfEnforced(call), call.VersionKey, call.Flag("permanent"));
+    }
+
+    /// <summary>Rejects a deletion if the query's <c>expectedId</c> is not the schema id of a version. With it, a
+    /// caller never deletes a version that was registered after it had looked.</summary>
+    private static void RequireExpectedId(RegistryCall call, VersionKey key)
+    {
+        if (call.Query("expectedId") is { } id && call.State.Find(key, call.Flag("permanent")) is { } found
+            && found.Id != RegistryCall.Number(id))
+        {
+            throw new RegistryException(409, $"Subject '{key.Subject}' has changed: its version {found.Version} has "
+                + $"the schema id {found.Id}, not {id}. Nothing was deleted");
+        }
     }
 
     /// <summary>Adds a warning to the response of a deletion if topics validate their records against the subject.

@@ -61,6 +61,7 @@ public sealed class ChangeTests(AdminFixture admin) : IClassFixture<AdminFixture
             ("""{"voter_id":2,"directory_id":"AAAAAAAAAAAAAAAAAAAAAg","endpoints":[]}""", 400, ""),
         ["delete /v1/quorum/voters/{voter_id}"] = (null, 400, ""),
         ["delete /v1/topics/{topic_name}/records"] = (null, 200, ""),
+        ["delete /v1/topics/{topic_name}/partitions/{partition_id}/records"] = (null, 200, "all=true"),
         ["post /v1/topics/{topic_name}/dead-letters:replay"] = (null, 200, ""),
         ["post /v1/mirrors"] = ("""{"name":"m","source":"no-port"}""", 400, ""),
         ["post /v1/mirrors/{mirror}:promote"] = (null, 404, ""),

@@ -242,7 +242,7 @@ public sealed class SearchTests(SearchCluster cluster) : IClassFixture<SearchClu
         foreach ((string query, int left) in new[] { ("?dry_run=true", 4), ("", 0) })
         {
             using HttpResponseMessage response = await cluster.Http.DeleteAsync($"/v1/topics/emptied/records{query}");
-            Assert.Equal("""{"records":4}""", await response.Content.ReadAsStringAsync());
+            Assert.StartsWith("""{"records":4,""", await response.Content.ReadAsStringAsync());
             Assert.Equal(left, (await cluster.SearchAsync("emptied", "")).Ids.Length);
         }
     }

@@ -41,6 +41,7 @@ public sealed class SilentBrokerTests(SilentCluster cluster) : IClassFixture<Sil
             await cluster.FenceDuringAsync(silent, ApiKey.Produce, () => AdminAsync(asked, Route, Record));
 
         Assert.Contains("cannot be reached", body);
+        Assert.Contains("\"error_code\":50303", body);
     }
 
     [Theory]

@@ -176,7 +176,7 @@ public sealed class ConsoleClusterTests(ThreeNodes cluster, ConsoleFixture conso
         }).Build();
         idle.Subscribe("console-lag");
         await Wait.UntilAsync(() => idle.Consume(50) is null && idle.Assignment.Count == 6);
-        await page.GoAsync("groups?group=console-idle");
+        await page.GoAsync("groups/console-idle");
         await page.ShowsAsync("console-lag0, 1, 2, 3, 4, 5", "[aria-label=Members]");
         await page.ShowsAsync("has committed no offsets");
         idle.Close();
@@ -317,7 +317,7 @@ public sealed class ConsoleClusterTests(ThreeNodes cluster, ConsoleFixture conso
         await page.GoAsync("security/acls");
         await page.BeginAsync("Check access", "Principal", "bob", "Resource name", "classified");
         await page.ShowsAsync("Denied");
-        await page.GoAsync("security/quotas");
+        await page.GoAsync("clients/quotas");
         await page.BeginAsync("Add quota", "User", "<default>", "Produce bytes/s", "1048576");
         // The value stands twice: in the line for narrow screens, and in its column.
         await page.SubmitAsync("user <default>Produce bytes/s: 1,048,576" + "1,048,576", "main");

@@ -31,6 +31,10 @@ public sealed class ConsoleMirrorTests(ConsoleFixture console) : IClassFixture<C
         await page.ShowsAsync("mirroring", "tr[data-key='mirrored-b']");
         await VisitOtherPagesAsync(page);
 
+        await page.BeginAsync("Change", "Topics, as a regular expression", "mirrored-.*");
+        await page.Page.GetByText("Show the plan").ClickAsync();
+        await page.SubmitAsync("Topicsmirrored-.*", ".facts");
+
         await page.BeginAsync("Promote", "Topics, as a regular expression", ".*-a");
         await page.ShowsAsync("makes 1 topic writable", "dialog");
         await page.AuditAsync("promote mirror");
@@ -47,6 +51,9 @@ public sealed class ConsoleMirrorTests(ConsoleFixture console) : IClassFixture<C
         await page.SubmitAsync("Made 1 topic writable");
         await page.BeginAsync("Delete");
         await page.SubmitAsync("No mirrors", "main");
+        await page.GoAsync("mirrors/old");
+        await page.ShowsAsync("There is no mirror 'old'");
+        await page.Expect("main button").ToHaveCountAsync(0);
     }
 
     private async Task VisitOtherPagesAsync(ConsolePage page)
@@ -85,5 +92,6 @@ public sealed class ConsoleMirrorTests(ConsoleFixture console) : IClassFixture<C
         await page.ShowsAsync("t: Cannot reach the source", ".narrow");
         await page.AuditWithPhoneAsync("mirror without its source");
         await page.Page.UnrouteAllAsync();
+        await page.ShowsAsync("mirroring", "tr[data-key='mirrored-b']");
     }
 }

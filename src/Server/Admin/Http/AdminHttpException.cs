@@ -1,6 +1,7 @@
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Operations;
 using KRaftSharp.Protocol;
+using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Server.Admin.Budget;
 
 namespace KRaftSharp.Server.Admin.Http;
@@ -64,6 +65,14 @@ internal sealed class AdminHttpException(int status, int code, string message) :
         new(status, (status * 100) + 2, $"{difference}. Nothing was changed");
 
     public static AdminHttpException NotFound(string message) => new(404, 404, message);
+
+    public static AdminHttpException NoTopic(string name) =>
+        Of(ErrorCode.UnknownTopicOrPartition, $"There is no topic {name}");
+
+    public static AdminHttpException NoPartition(TopicImage topic, int partition) => Of(
+        ErrorCode.UnknownTopicOrPartition,
+        $"Topic {topic.Name} has no partition {partition}. It has {Amounts.Of(topic.Partitions.Count, "partition")}, "
+        + "numbered from 0");
 
     /// <summary>Creates the exception for a Kafka error.</summary>
     /// <param name="message">The broker's message. If it is empty, Kafka's default text for the error is used.</param>

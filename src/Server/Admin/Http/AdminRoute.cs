@@ -58,6 +58,11 @@ internal sealed record AdminQuery(string Name, string Type, string Meaning)
     public static AdminQuery DryRun { get; } =
         new("dry_run", "boolean", "Validate the request without applying it.");
 
+    /// <summary>Lets a caller name the topic that it has seen, which another one of the same name can have replaced.
+    /// </summary>
+    public static AdminQuery TopicId { get; } =
+        new("topic_id", "string", "Respond with 404 unless the topic has this id.");
+
     public static AdminQuery PageSize { get; } = new("page_size", "integer",
         "The maximum number of entries (default 1000, maximum 10000).");
 

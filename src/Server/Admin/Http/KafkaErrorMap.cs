@@ -23,10 +23,13 @@ internal static class KafkaErrorMap
         ErrorCode.UnsupportedVersion or ErrorCode.SecurityDisabled => (501, 50101),
         ErrorCode.RequestTimedOut => (504, 50403),
         ErrorCode.UnknownServerError or ErrorCode.KafkaStorageError or ErrorCode.CorruptMessage => (500, 50002),
+
+        // Confluent's API has 50003 for these too. With a code of their own, a caller knows that its write may have
+        // been made, as after a timeout.
+        ErrorCode.NetworkException or ErrorCode.NotEnoughReplicasAfterAppend => (503, 50303),
         ErrorCode.LeaderNotAvailable or ErrorCode.NotLeaderOrFollower or ErrorCode.BrokerNotAvailable
-            or ErrorCode.ReplicaNotAvailable or ErrorCode.NetworkException or ErrorCode.CoordinatorLoadInProgress
+            or ErrorCode.ReplicaNotAvailable or ErrorCode.CoordinatorLoadInProgress or ErrorCode.NotEnoughReplicas
             or ErrorCode.CoordinatorNotAvailable or ErrorCode.NotCoordinator or ErrorCode.NotController
-            or ErrorCode.NotEnoughReplicas or ErrorCode.NotEnoughReplicasAfterAppend
             or ErrorCode.PreferredLeaderNotAvailable or ErrorCode.EligibleLeadersNotAvailable
             or ErrorCode.ConcurrentTransactions => (503, 50003),
         _ => (400, 40002),

@@ -40,8 +40,13 @@ internal static class RequestFields
         }
     }
 
+    // A response that is sent back as a body has the field topic_id, which is then no misplaced parameter.
     public static RequestUrl Url(this AdminCall call) => new(
-        [.. call.Parameters.Select(one => one.Name).Except(Common).Select(name => new FieldName(name))], call.Query,
+        [
+            .. call.Parameters.Select(one => one.Name).Except([.. Common, AdminQuery.TopicId.Name])
+                .Select(name => new FieldName(name)),
+        ],
+        call.Query,
         [.. call.Http.Request.RouteValues.Keys.Select(call.Route)])
     {
         IsDryRun = call.IsDryRun,

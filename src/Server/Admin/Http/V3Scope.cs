@@ -45,16 +45,26 @@ internal sealed class V3Scope(AdminCall call, string clusterId)
     }
 
     /// <summary>Returns the topic named in the path.</summary>
-    /// <exception cref="AdminHttpException">The topic does not exist.</exception>
-    public TopicImage Topic(MetadataImage image) => image.Topics.TryGet(call.Route("topic_name"), out TopicImage? topic)
-        ? topic
-        : throw AdminHttpException.Of(
-            ErrorCode.UnknownTopicOrPartition, $"There is no topic {call.Route("topic_name")}");
+    /// <exception cref="AdminHttpException">The topic does not exist, or has another id than the request's
+    /// <see cref="AdminQuery.TopicId"/>.</exception>
+    public TopicImage Topic(MetadataImage image)
+    {
+        string name = call.Route("topic_name");
+        if (!image.Topics.TryGet(name, out TopicImage? topic))
+        {
+            throw AdminHttpException.NoTopic(name);
+        }
+
+        return call.Query(AdminQuery.TopicId.Name) is { } id && id != topic.Id.ToString()
+            ? throw AdminHttpException.Of(
+                ErrorCode.UnknownTopicId, $"The topic {name} was deleted and created again, so it has another id now")
+            : topic;
+    }
 
     /// <summary>Returns the partition named in the path.</summary>
     public PartitionRegistration Partition(TopicImage topic) =>
         topic.Partitions.GetValueOrDefault(call.RouteInt("partition_id"))
-            ?? throw AdminHttpException.Of(ErrorCode.UnknownTopicOrPartition, null);
+            ?? throw AdminHttpException.NoPartition(topic, call.RouteInt("partition_id"));
 
     public static string Escape(string segment) => AdminPath.Escape(segment);
 

@@ -177,11 +177,16 @@ internal sealed class KafkaGateway(
         }
     }
 
+    /// <exception cref="AdminHttpException">The topic does not exist.</exception>
+    public TopicImage Topic(string name) =>
+        Image.Topics.TryGet(name, out TopicImage? topic) ? topic : throw AdminHttpException.NoTopic(name);
+
     /// <exception cref="AdminHttpException">The partition does not exist or has no leader.</exception>
     public int LeaderOf(string topic, int partition)
     {
-        PartitionRegistration registration = Image.Topics.Partition(topic, partition)
-            ?? throw AdminHttpException.Of(ErrorCode.UnknownTopicOrPartition, null);
+        TopicImage found = Topic(topic);
+        PartitionRegistration registration = found.Partitions.GetValueOrDefault(partition)
+            ?? throw AdminHttpException.NoPartition(found, partition);
         return registration.HasLeader
             ? registration.Leader
             : throw AdminHttpException.Of(ErrorCode.LeaderNotAvailable, $"Partition {topic}-{partition} has no leader");

@@ -37,7 +37,7 @@ internal sealed class RecordCalls(
         IReadOnlyList<RecordHeader> headers, long? timestampMs, bool isDryRun,
         CompressionCodec codec = CompressionCodec.None)
     {
-        TopicImage topic = Topic(topicName);
+        TopicImage topic = kafka.Topic(topicName);
         int target = TargetOf(topicName, partition, key);
         long timestamp = timestampMs ?? time.GetUtcNow().ToUnixTimeMilliseconds();
         using RecordBatchBuilder builder = new(new RecordBatchOptions { Compression = codec });
@@ -68,6 +68,11 @@ internal sealed class RecordCalls(
             {
                 BaseOffset: < 0, ErrorCode: ErrorCode.NotLeaderOrFollower or ErrorCode.UnknownTopicId,
             };
+            if (result.ErrorCode == ErrorCode.NotLeaderOrFollower && !isUnwritten)
+            {
+                throw AdminHttpException.Of(ErrorCode.NetworkException, "The leader has changed during the write");
+            }
+
             AdminHttpException.ThrowIf(result.ErrorCode, result.ErrorMessage);
             return new ProducedRecord(
                 target, result.BaseOffset, result.LogAppendTimeMs >= 0 ? result.LogAppendTimeMs : timestamp);
@@ -84,7 +89,8 @@ internal sealed class RecordCalls(
         using MemoryLease memory = budget.NewLease();
         int bytes = memory.TryResize(fetchBytes) ? fetchBytes : SmallFetchBytes;
         memory.Resize(0);
-        FetchRequest request = PeerMessages.Fetch(Topic(from.Topic), from.Partition, offset, bytes, onlyCommitted);
+        FetchRequest request =
+            PeerMessages.Fetch(kafka.Topic(from.Topic), from.Partition, offset, bytes, onlyCommitted);
         FetchResponse.PartitionData fetched = await kafka.AtLeaderAsync(
             from.Topic, from.Partition, leader => FetchAsync(leader, request, data =>
             {
@@ -189,7 +195,7 @@ internal sealed class RecordCalls(
     /// <exception cref="AdminHttpException">The partition does not exist or has no leader.</exception>
     private int TargetOf(string topicName, int? partition, ReadOnlyMemory<byte>? key)
     {
-        int target = partition ?? PartitionOf(key, Topic(topicName).Partitions.Count);
+        int target = partition ?? PartitionOf(key, kafka.Topic(topicName).Partitions.Count);
         kafka.LeaderOf(topicName, target);
         return target;
     }
@@ -211,10 +217,6 @@ internal sealed class RecordCalls(
             time.GetUtcNow().ToUnixTimeMilliseconds());
         AdminHttpException.ThrowIf(error, message);
     }
-
-    private TopicImage Topic(string name) => kafka.Image.Topics.TryGet(name, out TopicImage? topic)
-        ? topic
-        : throw AdminHttpException.Of(ErrorCode.UnknownTopicOrPartition, null);
 
     private int PartitionOf(ReadOnlyMemory<byte>? key, int count) => key is { } bytes
         ? Murmur2.PartitionOf(bytes.Span, count)

@@ -23,11 +23,12 @@ internal sealed class TopicCalls(KafkaGateway kafka)
                 (response.Topics[0].ErrorCode, response.Topics[0].ErrorMessage)));
     }
 
-    public async Task DeleteAsync(string topic, bool isDryRun)
+    /// <summary>Deletes a topic by its id, so that the controller keeps a newer topic of the same name.</summary>
+    public async Task DeleteAsync(Uuid topic, bool isDryRun)
     {
         DeleteTopicsRequest request = new()
         {
-            Topics = [new DeleteTopicsRequest.DeleteTopicState { Name = topic }],
+            Topics = [new DeleteTopicsRequest.DeleteTopicState { Name = null, TopicId = topic }],
             TimeoutMs = TimeoutMs,
         };
         await kafka.ChangeAsync(request, (DeleteTopicsResponse response) =>

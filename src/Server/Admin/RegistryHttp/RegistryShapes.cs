@@ -62,7 +62,7 @@ internal sealed class RegistryShapes
         Add(mode, "force", "PUT mode/*");
         Add(mode with { Review = RejectSubject, ChangesAll = true }, "force", "PUT mode");
         Add(associations, "", "POST associations", "PUT associations");
-        Add(BodyShape.None, "permanent", "DELETE subjects/*", "DELETE subjects/*/versions/*");
+        Add(BodyShape.None, "permanent expectedId", "DELETE subjects/*", "DELETE subjects/*/versions/*");
         Add(BodyShape.None, "recursive", "DELETE mode", "DELETE mode/*");
         Add(BodyShape.None, "resourceType associationType cascadeLifecycle", "DELETE associations/resources/*");
     }

@@ -277,6 +277,7 @@ internal sealed class SearchOutput(PipeWriter body, SearchQuery query, RequestBu
         _json.WriteString("subject"u8, schema.Subject);
         _json.WriteNumber("version"u8, schema.Version);
         _json.WriteString("guid"u8, schema.Guid);
+        _json.WriteBoolean("is_deleted"u8, schema.IsDeleted);
         _json.WriteEndObject();
     }
 
@@ -306,6 +307,9 @@ internal sealed record SearchProgress(
     string? WaitingCause, string[] Warnings, UnsearchedRange[] Unread)
 {
     public required string Topic { get; init; }
+
+    /// <summary>The id of the topic to which the cursors belong.</summary>
+    public string? TopicId { get; init; }
 
     /// <summary>The number of topics that the response has after this one.</summary>
     public int TopicsLeft { get; init; }

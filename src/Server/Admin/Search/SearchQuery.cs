@@ -25,6 +25,7 @@ internal sealed class SearchQuery
     {
         (_call, Topic) = (call, topic);
         Follows = call.Flag("follow");
+        OnlyCounts = call.Flag("count");
         bool isBackward = call.Query("order")?.ToLowerInvariant() switch
         {
             null => !Follows,
@@ -97,7 +98,7 @@ internal sealed class SearchQuery
         new("msgpack", "boolean", "Show keys and values in MessagePack as JSON, and search that text too."),
         new("order", "string", "newest (default) or oldest first."),
         new("follow", "boolean", "Wait for new records. Starts at the end, unless a start or an order is given."),
-        new("topic_id", "string", "Respond with 404 unless the topic has this id."),
+        AdminQuery.TopicId,
     ];
 
     public static AdminQuery[] Parameters { get; } =
@@ -109,6 +110,7 @@ internal sealed class SearchQuery
         new("before", "string", "Only records before this cursor."),
         new("after", "string", "Only records after this cursor."),
         new("limit", "integer", "The maximum number of hits (default 100; 0 for all)."),
+        new("count", "boolean", "Return no records, only their number in hits. The limit applies."),
         new("preview", "integer", "Shorten keys, values and headers to this number of bytes."),
         new("field", "string", "A path in the JSON value, such as $.data.id, to return in fields. Repeatable."),
         new("where_fields", "boolean", "Return the paths of the where conditions in fields too."),
@@ -131,6 +133,8 @@ internal sealed class SearchQuery
     public bool IgnoresCase => _call.Flag("ignore_case");
 
     public bool IsRaw => _call.Flag("raw");
+
+    public bool OnlyCounts { get; }
 
     public bool HasDatesInFields => _call.Flag("dates");
 

@@ -115,13 +115,7 @@ internal sealed class SearchRoutes(AdminServices services)
             await _leaders.RunAsync(broker, query, ranges, roundMs, call.Aborted), SearchJson.Default.ScanResultArray);
     }
 
-    private TopicImage TopicOf(AdminCall call)
-    {
-        TopicImage topic = services.In(call).Topic(services.Image);
-        return call.Query("topic_id") is { } id && id != topic.Id.ToString()
-            ? throw AdminHttpException.Of(ErrorCode.UnknownTopicId, null)
-            : topic;
-    }
+    private TopicImage TopicOf(AdminCall call) => services.In(call).Topic(services.Image);
 
     private TopicImage[] TopicsOf(AdminCall call)
     {
@@ -133,9 +127,7 @@ internal sealed class SearchRoutes(AdminServices services)
         }
 
         MetadataImage image = services.Image;
-        return [.. names.SelectMany(NamesOf).Distinct().Select(name => image.Topics.TryGet(name, out TopicImage? topic)
-            ? topic
-            : throw AdminHttpException.Of(ErrorCode.UnknownTopicOrPartition, $"There is no topic {name}"))];
+        return [.. names.SelectMany(NamesOf).Distinct().Select(services.Kafka.Topic)];
 
         string[] NamesOf(string name)
         {

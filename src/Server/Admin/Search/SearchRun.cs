@@ -88,7 +88,7 @@ internal sealed class SearchRun(
             bool hasFailed = await RunRoundAsync(merge, roundMs);
             roundMs = Math.Min(2 * roundMs, MaxRoundMs);
             _memory.TryResize(_otherBytes + merge.HeldBytes);
-            await output.WriteAsync(merge.Take());
+            await output.WriteAsync(merge.Take().Where(_ => !query.OnlyCounts));
             _memory.TryResize(_otherBytes + merge.HeldBytes);
 
             if (services.Time.GetElapsedTime(_reportedAt) >= Interval)
@@ -223,6 +223,7 @@ internal sealed class SearchRun(
             _transactions.Unread)
         {
             Topic = _topic.Name,
+            TopicId = _topic.Id.ToString(),
             TopicsLeft = TopicsLeft,
             Compared = compared,
             Summary = endsEmpty ? SearchSummary.Of([_topic.Name], _scannedRecords, compared) : null,

@@ -117,6 +117,7 @@ internal sealed class ListRoutes(AdminServices services, ClusterUsage usage)
                    image.Mirrors.Closed(topic.Id)?.Owner is { IsRestore: false } owner ? owner.Name : null,
                    own.Sum(one => one.Damaged))
                {
+                   TopicId = topic.Id.ToString(),
                    FullLag = lags[topic.Name].Max(lag => lag.Full),
                    SchemaValidation = ValidationOf(call, image, topic.Name),
                    AuthorizedOperations = call.Caller.OperationsOn(AclResourceType.Topic, topic.Name),

@@ -93,6 +93,8 @@ internal sealed record TopicRow(
     double? BytesOut, int Groups, long? Lag, string? Retention, string? Warning, bool IsTiered, long? RemoteBytes,
     long? UploadLagBytes, string? ReadOnly = null, string? Mirror = null, int Damaged = 0)
 {
+    public string? TopicId { get; init; }
+
     /// <summary>Like <see cref="Lag"/>, with the records of the partitions that have no commit.</summary>
     public long? FullLag { get; init; }
 
@@ -136,7 +138,9 @@ internal sealed record PartitionAges(string Topic, int Partition, long? LastComm
 /// <param name="Directory">Null without DESCRIBE on the cluster.</param>
 internal sealed record ReplicaSize(int Partition, int Broker, long? SizeBytes, string? Directory);
 
-internal sealed record DeletedRecords(long Records);
+/// <param name="Kept">The records that stay in the chosen partitions.</param>
+/// <param name="StartOffsets">The offset at which each chosen partition starts after the deletion.</param>
+internal sealed record DeletedRecords(long Records, long Kept, long[] StartOffsets);
 
 /// <param name="Series">One value for each step, or null where there was no sample.</param>
 internal sealed record HistoryData(long StartMs, int StepMs, Dictionary<string, float?[]> Series)

@@ -25,11 +25,11 @@ internal sealed class ConfigRoutes(AdminServices services)
     public IEnumerable<AdminRoute> Routes =>
     [
         .. Family("/topics/{topic_name}/configs", "a topic", Topic, Right.DescribeTopicConfigs,
-            Right.AlterTopicConfigs),
+            Right.AlterTopicConfigs, [AdminQuery.TopicId, .. Changing]),
         .. Family("/brokers/{broker_id}/configs", "a broker", Broker, Right.DescribeClusterConfigs,
-            Right.AlterClusterConfigs),
+            Right.AlterClusterConfigs, Changing),
         .. Family("/broker-configs", "all brokers", AllBrokers, Right.DescribeClusterConfigs,
-            Right.AlterClusterConfigs),
+            Right.AlterClusterConfigs, Changing),
         new("GET", V3Scope.Root + "/topics/-/configs", Right.PerItem, "The settings of all topics.", OfAllTopics)
         { Response = AdminJson.Default.V3ListConfigData, Query = Paging },
         new("GET", V3Scope.Root + "/brokers/-/configs", Right.DescribeClusterConfigs, "The settings of each broker.",
@@ -38,7 +38,8 @@ internal sealed class ConfigRoutes(AdminServices services)
     ];
 
     private AdminRoute[] Family(
-        string path, string owner, Func<AdminCall, Resource> resource, Right read, Right change) =>
+        string path, string owner, Func<AdminCall, Resource> resource, Right read, Right change,
+        AdminQuery[] changing) =>
     [
         new("GET", V3Scope.Root + path, read, $"The settings of {owner}.", call => ListAsync(call, resource))
         { Response = AdminJson.Default.V3ListConfigData, Query = Paging },
@@ -46,17 +47,17 @@ internal sealed class ConfigRoutes(AdminServices services)
             $"Changes settings of {owner} atomically. An entry with current is rejected with 409 unless the setting "
             + "has that value.",
             call => AlterAsync(call, resource))
-        { Body = AdminJson.Default.AlterConfigsBody, Success = 204, Query = [.. Changing, Estimate] },
+        { Body = AdminJson.Default.AlterConfigsBody, Success = 204, Query = [.. changing, Estimate] },
         new("GET", V3Scope.Root + path + "/{name}", read, $"A setting of {owner}.",
             call => GetAsync(call, resource))
         { Response = AdminJson.Default.ConfigData },
         new("PUT", V3Scope.Root + path + "/{name}", change, $"Changes a setting of {owner}.",
             async call => await SetAsync(
                 call, resource, (await call.ReadAsync(AdminJson.Default.UpdateConfigBody)).Value))
-        { Body = AdminJson.Default.UpdateConfigBody, Success = 204, Query = Changing },
+        { Body = AdminJson.Default.UpdateConfigBody, Success = 204, Query = changing },
         new("DELETE", V3Scope.Root + path + "/{name}", change,
             $"Resets a setting of {owner} to its default.", call => SetAsync(call, resource, null))
-        { Success = 204, Query = Changing },
+        { Success = 204, Query = changing },
     ];
 
     private async ValueTask<AdminResponse> ListAsync(AdminCall call, Func<AdminCall, Resource> of)

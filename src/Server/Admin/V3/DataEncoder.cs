@@ -143,7 +143,7 @@ internal sealed class DataEncoder(AdminServices services, AdminCall call, TopicI
         idHeader is not null && services.Forms.MayReadSchemas(call)
         && (await services.Registry.Api.CreateDecoderAsync()).Knows(Topic, isKey, idHeader);
 
-    private async ValueTask<TopicForm> FormAsync(bool isKey)
+    public async ValueTask<TopicForm> FormAsync(bool isKey)
     {
         if (!_forms.TryGetValue(isKey, out TopicForm? form))
         {
@@ -161,7 +161,7 @@ internal sealed class DataEncoder(AdminServices services, AdminCall call, TopicI
         is { } text ? Warn(text) : null;
 
     /// <summary>Adds a warning to the headers of the response, once and if they are not sent yet. Returns it.</summary>
-    private string Warn(string warning)
+    public string Warn(string warning)
     {
         call.Review(_warned.Add(warning) && !call.Http.Response.HasStarted ? [Effect.Notice(warning)] : []);
         return warning;

@@ -1,5 +1,7 @@
 using System.Text.Json;
+using KRaftSharp.Operations.Effects;
 using KRaftSharp.Protocol.Records;
+using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Registry.Api;
 using KRaftSharp.Server.Admin.Budget;
 using KRaftSharp.Server.Admin.Http;
@@ -19,26 +21,35 @@ internal sealed class RecordRoutes(AdminServices services)
     private const int MaxBatchEntries = 10_000;
     private static readonly MinDataRate MinStreamRate = new(bytesPerSecond: 0.1, gracePeriod: TimeSpan.FromMinutes(5));
 
+    private static readonly AdminQuery[] Query =
+        [RecordReview.Conform, AdminQuery.TopicId, AdminQuery.DryRun, EffectReview.Force];
+
     public IEnumerable<AdminRoute> Routes =>
     [
         new("POST", Records, Right.WriteTopic,
             "Produces one record, or a stream of concatenated JSON objects. Returns one result each, in order.",
             StreamAsync)
         {
-            Body = AdminJson.Default.ProduceBody, Response = AdminJson.Default.RecordResult,
-            Query = [AdminQuery.DryRun],
+            Body = AdminJson.Default.ProduceBody, Response = AdminJson.Default.RecordResult, Query = Query,
         },
         new("POST", Records + ":batch", Right.WriteTopic, "Produces several records, with a separate result for each.",
             BatchAsync)
         {
             Body = AdminJson.Default.ProduceBatchBody, Response = AdminJson.Default.ProduceBatchResult, Success = 207,
-            Query = [AdminQuery.DryRun],
+            Query = Query,
         },
     ];
 
+    private DataEncoder Begin(AdminCall call)
+    {
+        TopicImage topic = services.Scope(call).Topic(services.Image);
+        call.Review(TopicEffects.OfWrite(topic.Name));
+        return new(services, call, topic);
+    }
+
     private async ValueTask<AdminResponse> StreamAsync(AdminCall call)
     {
-        DataEncoder data = new(services, call, services.Scope(call).Topic(services.Image));
+        DataEncoder data = Begin(call);
         if (call.Http.Features.Get<IHttpMinRequestBodyDataRateFeature>() is { } pace)
         {
             // A streaming client may pause between records.
@@ -93,7 +104,7 @@ internal sealed class RecordRoutes(AdminServices services)
 
     private async ValueTask<AdminResponse> BatchAsync(AdminCall call)
     {
-        DataEncoder data = new(services, call, services.Scope(call).Topic(services.Image));
+        DataEncoder data = Begin(call);
         ProduceBatchBody body = await call.ReadAsync(AdminJson.Default.ProduceBatchBody);
         if (body.Entries.Count is 0 or > MaxBatchEntries
             || body.Entries.DistinctBy(entry => entry.Id).Count() != body.Entries.Count)
@@ -137,9 +148,11 @@ internal sealed class RecordRoutes(AdminServices services)
                 header.Name, header.Value is null ? null : DataEncoder.FromBase64("headers", header.Value)))];
             var (key, keyResult, keyWarning) = await data.EncodeAsync(isKey: true, body, headers, work);
             var (value, valueResult, valueWarning) = await data.EncodeAsync(isKey: false, body, headers, work);
-            string? warning = valueWarning ?? keyWarning;
+            RecordReview review = new(services, call, services.Kafka.Topic(topic), data);
+            (int? partition, string? doubt) = await review.ReviewAsync(body.PartitionId, key, value, headers);
+            string? warning = valueWarning ?? keyWarning ?? doubt;
             ProducedRecord produced = await services.Records.ProduceAsync(
-                topic, body.PartitionId, key, value, headers, body.Timestamp?.ToUnixTimeMilliseconds(), call.IsDryRun);
+                topic, partition, key, value, headers, body.Timestamp?.ToUnixTimeMilliseconds(), call.IsDryRun);
             if (call.IsDryRun)
             {
                 return new RecordResult(

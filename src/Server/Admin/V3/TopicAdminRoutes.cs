@@ -37,10 +37,10 @@ internal sealed class TopicAdminRoutes(AdminServices services)
         new("PATCH", One, Right.AlterTopic, "Increases the partition count of a topic.", Update)
         {
             Body = AdminJson.Default.UpdateTopicBody, Response = AdminJson.Default.TopicData,
-            Query = [AdminQuery.DryRun, EffectReview.Force],
+            Query = [AdminQuery.TopicId, AdminQuery.DryRun, EffectReview.Force],
         },
         new("DELETE", One, Right.DeleteTopic, "Deletes a topic.", Delete)
-        { Success = 204, Query = [AdminQuery.DryRun, EffectReview.Force] },
+        { Success = 204, Query = [AdminQuery.TopicId, AdminQuery.DryRun, EffectReview.Force] },
     ];
 
     private ValueTask<AdminResponse> List(AdminCall call)
@@ -137,7 +137,7 @@ internal sealed class TopicAdminRoutes(AdminServices services)
         TopicImage topic = scope.Topic(services.Image);
         await services.Guards(call).ReviewDeletionAsync(
             topic, written => new ActivityRoutes(services).WritersAsync(call, written));
-        await services.Topics.DeleteAsync(topic.Name, call.IsDryRun);
+        await services.Topics.DeleteAsync(topic.Id, call.IsDryRun);
         if (!call.IsDryRun)
         {
             await services.WaitForAsync(image => image.Topics.TryGet(topic.Id, out _) ? null : topic);

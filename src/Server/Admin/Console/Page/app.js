@@ -1,6 +1,6 @@
 // The entry point: login, navigation and the sidebar. Each folder uses only those before it: lib, ui, actions, pages.
 import { $, fill, h } from './lib/dom.js';
-import { allows, call, emit, get, on, session, url, withQuery } from './lib/api.js';
+import { allows, call, emit, get, on, session } from './lib/api.js';
 import { dateTime } from './lib/format.js';
 import { connect, disconnect, live, loadBrokers } from './lib/live.js';
 import { View } from './ui/view.js';
@@ -55,14 +55,6 @@ let view = null;
 const isLoggedIn = () => session.role && session.role !== 'none';
 const notFound = () => [heading('Page not found'), empty('Check the address.')];
 
-/** Translates the addresses of earlier releases. */
-function redirect({ path, query: { group, topic, partition, filter } }) {
-  if (path === '#/groups' && group) return url`#/groups/${group}`;
-  if (path === '#/records') return withQuery(url`#/topics/${topic ?? ''}`, { partitions: partition });
-  if (path === '#/security/quotas') return withQuery('#/clients/quotas', { filter });
-  return path === '#/actions' && '#/balance';
-}
-
 function segments(path) {
   try {
     return path.split('/').slice(1).filter(Boolean).map(decodeURIComponent);
@@ -75,7 +67,6 @@ function show() {
   view?.close();
   emit('navigated');
   view = new View(location.hash);
-  if (redirect(view)) return location.replace(redirect(view));
   const offered = [...PAGES.keys()].filter(name =>
     isLoggedIn() && (allows('DESCRIBE') || !['cluster', 'balance', 'mirrors', 'backups', 'metadata'].includes(name)));
   const [current = offered[0], ...rest] = segments(view.path);

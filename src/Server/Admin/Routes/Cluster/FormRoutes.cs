@@ -6,7 +6,6 @@ using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Quorum.Topics;
 using KRaftSharp.Server.Admin.Http;
 using KRaftSharp.Server.Admin.Json;
-using KRaftSharp.Server.Admin.Kafka;
 using KRaftSharp.Server.Admin.Services;
 
 namespace KRaftSharp.Server.Admin.Routes.Cluster;
@@ -38,8 +37,16 @@ internal sealed class FormRoutes(AdminServices services)
     private static ValueTask<AdminResponse> Value(AdminCall call)
     {
         string name = call.Query("name") ?? "";
-        string value = ConfigCalls.Resolve(name, call.Query("value")) ?? "";
-        return new(AdminResponse.Ok(new(value, ConfigUnits.InWords(name, value)), FormJson.Default.ConfigValueData));
+        try
+        {
+            string value = ConfigUnits.ResolveTyped(name, call.Query("value") ?? "");
+            ConfigValueData data = new(value, ConfigUnits.InWords(name, value));
+            return new(AdminResponse.Ok(data, FormJson.Default.ConfigValueData));
+        }
+        catch (FormatException error)
+        {
+            throw AdminHttpException.BadRequest(error.Message);
+        }
     }
 
     private static async ValueTask<AdminResponse> ExplainAsync(AdminCall call)

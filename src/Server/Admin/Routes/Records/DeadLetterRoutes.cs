@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using KRaftSharp.Client.Consumer;
 using KRaftSharp.Operations;
+using KRaftSharp.Operations.Effects;
 using KRaftSharp.Protocol;
 using KRaftSharp.Quorum.Acls;
 using KRaftSharp.Quorum.Metadata;
@@ -31,14 +32,16 @@ internal sealed class DeadLetterRoutes(AdminServices services)
                 new("to", "string", "Write to this topic instead of the original one."),
                 new("max_records", "integer", "The maximum number of dead letters (default 100, maximum 1000)."),
                 new("progress_group", "string", "The group that stores the progress (default kraftsharp-replay)."),
+                AdminQuery.TopicId,
                 AdminQuery.DryRun,
+                EffectReview.Force,
             ],
         },
     ];
 
     private async ValueTask<AdminResponse> ReplayAsync(AdminCall call)
     {
-        TopicImage topic = Topic(call.Route("topic_name"));
+        TopicImage topic = services.In(call).Topic(services.Image);
         int partition = (int)call.QueryLong("partition", -1, 0, topic.Partitions.Count - 1);
         long offset = call.QueryLong("offset", -1);
         if (offset >= 0 && partition < 0)
@@ -50,10 +53,12 @@ internal sealed class DeadLetterRoutes(AdminServices services)
         if (target is not null)
         {
             call.Caller.Require(AclOperation.Write, AclResourceType.Topic, target);
-            if (Topic(target).Name == topic.Name)
+            if (services.Kafka.Topic(target).Name == topic.Name)
             {
                 throw AdminHttpException.BadRequest("to must not be the dead letter topic itself");
             }
+
+            call.Review(TopicEffects.OfWrite(target));
         }
 
         DeadLetterCopier copier = new(services, target, call);
@@ -137,8 +142,4 @@ internal sealed class DeadLetterRoutes(AdminServices services)
             ? services.Groups.CheckCommitAsync(group, call.Caller)
             : services.Groups.CommitAsync(group, all.Select(entry => (entry.Key, entry.Value.ToStore)));
     }
-
-    private TopicImage Topic(string name) => services.Image.Topics.TryGet(name, out TopicImage? topic)
-        ? topic
-        : throw AdminHttpException.Of(ErrorCode.UnknownTopicOrPartition, $"Topic {name} does not exist");
 }

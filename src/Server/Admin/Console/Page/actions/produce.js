@@ -1,20 +1,29 @@
 // Produces a new record, or an edited copy. Parts that were not edited keep their exact bytes.
-import { emit, get, url } from '../lib/api.js';
+import { emit, failureOfWrite, get, refusalOf, search, url } from '../lib/api.js';
+import { h } from '../lib/dom.js';
 import { exampleOf, protobufMessages } from '../lib/example.js';
-import { storedBytes, toBase64, utf8 } from '../lib/format.js';
-import { RawJson } from '../lib/json.js';
+import { fromBase64, hex, storedBytes, toBase64, utf8 } from '../lib/format.js';
+import { RawJson, isJson } from '../lib/json.js';
 import { recall } from '../lib/remembered.js';
 import { openAction } from '../ui/dialogs.js';
 import { field, lines, pair } from '../ui/forms.js';
 import { REGISTRY } from './schemas.js';
 
-const MAX_REFERENCES = 20;
+const MAX_REFERENCES = 20, LOOKUP_MS = 3000;
 /** The forms of a key without a schema, and their labels. */
 export const KEY_LABELS = {
   int: 'int', long: 'long', short: 'short', float: 'float', double: 'double', uuid: 'UUID',
   'uuid-bytes': 'UUID bytes', 'guid-bytes': '.NET Guid bytes', hex: 'hex',
 };
-const PLAIN_KEYS = Object.keys(KEY_LABELS);
+const PLAIN_KEYS = Object.keys(KEY_LABELS), WITHOUT_TEXT = ['NULL', 'EMPTY'];
+
+function isBase64(text) {
+  try {
+    return !!fromBase64(text);
+  } catch {
+    return false;
+  }
+}
 
 const stored = data => data && toBase64(storedBytes(data));
 const headerLine = ({ name, value }) => `${name}=${
@@ -50,11 +59,12 @@ function part(name, label, record, { form, subject, latest }, topic) {
   return {
     hasExample: !!example,
     text: field(name, label, { value: text, rows: name === 'key' ? Math.min(4, text.split('\n').length) : 8,
-      optional: true, placeholder: name === 'key' && 'No key', when: values => values[formatName] !== 'NULL' }),
+      optional: true, placeholder: name === 'key' && 'No key',
+      when: values => !WITHOUT_TEXT.includes(values[formatName]) }),
     format: field(formatName, `${label} format`, { value: format, half: true, choices: [
       ...format === 'OPEN' ? [['OPEN', 'Choose…']] : [],
       ['STRING', 'Text or JSON, as typed'], ['BINARY', 'Base64'],
-      ['NULL', name === 'key' ? 'Null' : 'Null (tombstone)'],
+      ...name === 'key' ? [['NULL', 'Null']] : [['NULL', 'Null (tombstone)'], ['EMPTY', 'Empty (0 bytes)']],
       ...[...schemas].map(([choice, one]) => [choice, bySchema(one)]),
       ...name === 'key' ? PLAIN_KEYS.map(plain => [plain.toUpperCase(), plain]) : []] }),
     /** Shows the example of the chosen schema, unless the user has typed something. */
@@ -74,12 +84,28 @@ function part(name, label, record, { form, subject, latest }, topic) {
       if (!sent || !data) return !sent && !data;
       return (sent.type === 'STRING' ? toBase64(utf8(sent.data)) : sent.data) === stored(data);
     },
+    /** Returns the search for this key, or nothing without a key. */
+    searchOf(values) {
+      const { type, data: sent } = this.encode(values) ?? {};
+      if (!sent) return undefined;
+      if (type === 'STRING' || type === 'BINARY') {
+        return { key_format: 'hex', key: hex(type === 'STRING' ? utf8(sent) : fromBase64(sent)).replaceAll(' ', '') };
+      }
+      return { key_format: type?.toLowerCase(), key: values[name] };
+    },
     encode(values) {
       const { [formatName]: type, [name]: input } = values;
       if (isUnchanged(values)) return data && { type: 'BINARY', data: stored(data) };
       if (type === 'NULL' || (name === 'key' && input === '')) return null;
       if (type === 'OPEN') throw new Error(`Choose the ${name} format: the topic does not tell which one is meant.`);
+      if (type === 'EMPTY') return { type: 'STRING', data: '' };
+      // An empty value is no tombstone, and most consumers cannot parse it.
+      if (input === '') throw new Error('The value is empty. Type one, or choose "Null (tombstone)" as its format.');
+      if (type === 'BINARY' && !isBase64(input)) throw new Error(`The ${name} is not valid Base64.`);
       const by = schemas.get(type);
+      if (by && !isJson(input)) {
+        throw new Error(`The ${name} is not valid JSON, which ${by.subject} needs. A string must be in double quotes.`);
+      }
       return by ? { schema_id: by.id, protobuf_message: by.message, data: new RawJson(input) } : { type, data: input };
     },
   };
@@ -120,6 +146,15 @@ async function adviceOf(topic) {
   }));
 }
 
+/** Returns the partition with the newest record of a key. Returns nothing for a new key, and if the search is denied or
+ *  takes too long. The node then hashes the key as the topic's other producers do. */
+async function partitionOfKey(topic, query, signal) {
+  const limit = AbortSignal.any([signal, AbortSignal.timeout(LOOKUP_MS)]);
+  const found = await search(topic, { ...query, limit: 1, preview: 1, committed: 'false' }, limit).catch(() => null);
+  signal.throwIfAborted();
+  return found?.records[0]?.partition;
+}
+
 export async function produce(topic, record) {
   const advice = await adviceOf(topic);
   if (document.querySelector('dialog:modal')) return; // after a double click
@@ -149,16 +184,25 @@ export async function produce(topic, record) {
       field('partition', 'Partition', { type: 'integer', optional: true, half: true,
         placeholder: record ? `${record.partition}; by key if key or topic changes` : 'By key' }),
     ],
-    request: values => ['POST', url`~/topics/${values.topic}/records`, {
+    async complete(values, signal) {
+      const query = (values.partition ?? keptPartition(values)) === undefined && key.searchOf(values);
+      return query && { partition: await partitionOfKey(values.topic, query, signal) };
+    },
+    request: values => ['POST', url`~/topics/${values.topic}/records?conform=true`, {
       partition_id: values.partition ?? keptPartition(values),
       key: key.encode(values),
       value: value.encode(values),
       headers: lines(values.headers).map(headerOf)
         .filter(header => !key.isOutdated(header, values) && !value.isOutdated(header, values)),
     }],
+    inDoubt: ({ reason }, values) => [`${reason} The record may have been stored. `,
+      h('a', { href: url`#/topics/${values.topic}`, target: '_blank' }, 'Look at the newest records'),
+      ' before you send it again.'],
     done: result => {
+      // This route reports the failure of a record in the body of a 200. A code begins with its status.
       if (result.error_code !== 200) {
-        throw new Error(key.advise(value.advise(result.message.replace(/^Record 0 of the batch: /, ''))));
+        const message = key.advise(value.advise(result.message.replace(/^Record 0 of the batch: /, '')));
+        throw failureOfWrite(refusalOf({ ...result, message }, Number(String(result.error_code).slice(0, 3))));
       }
       emit('records');
       return `Produced to ${result.topic_name}-${result.partition_id} at offset ${result.offset}.`;

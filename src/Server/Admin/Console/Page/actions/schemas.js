@@ -1,5 +1,5 @@
 // Actions on the schema registry.
-import { call, change, get, url } from '../lib/api.js';
+import { ask, get, url } from '../lib/api.js';
 import { h } from '../lib/dom.js';
 import { pretty } from '../lib/json.js';
 import { codeEditor, referenceEditor } from '../ui/editor.js';
@@ -16,15 +16,28 @@ const evidentType = text => /^\s*(syntax|edition)\s*=|^\s*message\s+\w+\s*\{/m.t
   : /"fields"\s*:\s*\[/.test(text) ? 'AVRO'
     : /"\$schema"\s*:|"type"\s*:\s*"object"|"properties"\s*:/.test(text) ? 'JSON' : undefined;
 
+const unlessMissing = fallback => error => {
+  if (error.status !== 404) throw error;
+  return fallback;
+};
+
+/** Returns the subject's `versions`, and the one that is the `same` as the form's schema. */
+async function presentVersions(values) {
+  const path = REGISTRY + url`/subjects/${values.subject}`;
+  const [versions, { result }] = await Promise.all([get(`${path}/versions`).catch(unlessMissing([])),
+    ask('POST', path, bodyOf(values)).catch(unlessMissing({}))]);
+  return { versions, same: result?.subject === values.subject && result.version };
+}
+
 async function check(values) {
   const path = REGISTRY + url`/compatibility/subjects/${values.subject}/versions?verbose=true`;
-  const { result: { is_compatible, messages }, warnings } = await change('POST', path, bodyOf(values));
-  if (is_compatible) return warnings;
+  const { result: { is_compatible, messages }, warnings } = await ask('POST', path, bodyOf(values));
+  if (is_compatible) return { warnings, ...await presentVersions(values) };
   const isInvalid = messages[0]?.startsWith('Invalid'), type = isInvalid && evidentType(values.schema);
   if (type && type !== values.schemaType) {
     throw new Error(`This is no valid schema of the type ${values.schemaType}. As its type, choose ${type}.`);
   }
-  const reasons = await call('POST', '/v1/schema-reasons', { messages });
+  const { result: reasons } = await ask('POST', '/v1/schema-reasons', { messages });
   throw Object.assign(new Error(`The schema is not ${isInvalid ? 'valid' : 'compatible'}.`),
     { details: h('ul', reasons.map(({ text, remedy }) => h('li', text, remedy && [' ', h('b', remedy)]))) });
 }
@@ -46,25 +59,45 @@ export const register = base => ({
   ],
   request: values => ['POST', REGISTRY + url`/subjects/${values.subject}/versions`, bodyOf(values)],
   check,
-  preview: warnings =>
-    [note('good', 'The schema is valid and compatible.'), warnings.map(text => note('warn', text))],
-  done: ({ id }, { subject }) => {
+  preview: ({ warnings, same }) => same ? note('', `This schema is version ${same} already, so it makes no new one.`)
+    : [note('good', 'The schema is valid and compatible.'), warnings.map(text => note('warn', text))],
+  done: ({ id, version }, { subject }, { versions }) => {
     location.hash = url`#/schemas/${subject}`;
-    return `Registered the schema with id ${id}.`;
+    return versions.includes(version)
+      ? `Nothing was registered: the schema is version ${version} already. The latest version is ${versions.at(-1)}.`
+      : `Registered the schema as version ${version}, with id ${id}.`;
   },
 });
 
-export const setCompatibility = (subject, value) => ({
+/** Returns the settings that a subject has itself, or null. */
+export const ownConfigOf = subject => get(REGISTRY + url`/config/${subject}`).catch(unlessMissing(null));
+
+/** The registry can remove the level of a subject only together with its other settings, such as its rules. */
+async function checkReset(subject) {
+  const others = Object.keys(await ownConfigOf(subject) ?? {}).filter(name => name !== 'compatibilityLevel');
+  if (!others.length) return;
+  throw new Error(`The subject would also lose its other settings: ${others.join(', ')}. Choose a level instead.`);
+}
+
+/** `hasOwnLevel` is true for a subject that can return to the default. */
+export const setCompatibility = (subject, value, hasOwnLevel) => ({
   title: subject ? `Compatibility of ${subject}` : 'Default compatibility',
   submit: 'Save',
   about: 'BACKWARD: new consumers can read old records. FORWARD: old consumers can read new records. FULL: both. '
     + 'TRANSITIVE checks all earlier versions, not only the latest.',
-  fields: [field('compatibility', 'Level', { value, choices: LEVELS })],
-  request: body => ['PUT', REGISTRY + (subject ? url`/config/${subject}` : '/config'), body],
-  done: ({ compatibility }) => `The compatibility is ${compatibility}.`,
+  fields: [
+    field('compatibility', 'Level', { value, choices: hasOwnLevel ? [['', 'The default'], ...LEVELS] : LEVELS }),
+  ],
+  complete: ({ compatibility }) => !compatibility && checkReset(subject),
+  request: body => {
+    const path = REGISTRY + (subject ? url`/config/${subject}` : '/config');
+    return body.compatibility ? ['PUT', path, body] : ['DELETE', path];
+  },
+  done: (_, { compatibility }) => `The compatibility is ${compatibility ?? 'the default again'}.`,
 });
 
-export const deleteSchema = (subject, version) => ({
+/** Deletes a subject, or one `version`. The registry refuses unless the latest version, or that one, has the `id`. */
+export const deleteSchema = (subject, id, version) => ({
   title: `Delete ${version ? `version ${version} of ` : ''}${subject}`,
   about: 'This is a soft deletion: consumers can still decode existing records.',
   danger: true,
@@ -74,7 +107,8 @@ export const deleteSchema = (subject, version) => ({
     `The schema validation of ${topics.join(', ')} accepts this subject. `
     + 'The ids of deleted versions still pass, but serializers no longer find those versions, and JSON without an id '
     + 'needs a version that is not deleted.'),
-  request: () => ['DELETE', REGISTRY + url`/subjects/${subject}` + (version ? `/versions/${version}` : '')],
+  request: () =>
+    ['DELETE', `${REGISTRY + url`/subjects/${subject}`}${version ? `/versions/${version}` : ''}?expectedId=${id}`],
   done: () => {
     location.hash = version ? url`#/schemas/${subject}` : '#/schemas';
     return `Deleted ${version ? `version ${version}` : subject}.`;

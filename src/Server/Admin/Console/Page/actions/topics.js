@@ -1,5 +1,6 @@
 // Actions on topics and their dead letters.
-import { call, emit, get, url, withQuery } from '../lib/api.js';
+import { emit, get, url, withQuery } from '../lib/api.js';
+import { h } from '../lib/dom.js';
 import { exact, plural } from '../lib/format.js';
 import { openAction } from '../ui/dialogs.js';
 import { field, lines, pair } from '../ui/forms.js';
@@ -43,6 +44,7 @@ export const createTopic = () => ({
 });
 
 export const growTopic = topic => ({
+  topic,
   title: `Add partitions to ${topic}`,
   fields: [field('total', 'New number of partitions', { type: 'integer' })],
   request: ({ total }) => ['PATCH', url`~/topics/${topic}`, { partitions_count: total }],
@@ -51,20 +53,47 @@ export const growTopic = topic => ({
   done: (_, { total }) => `${topic} has ${total} partitions.`,
 });
 
-export const emptyTopic = topic => ({
-  title: `Empty ${topic}`,
-  about: 'The topic, its settings and the offsets of groups remain.',
+/** What the deletions of records share. They name the offsets of their dry run, so that newer records stay. */
+const recordDeletion = topic => ({
+  topic,
   danger: true,
   confirm: topic,
-  request: () => ['DELETE', url`/v1/topics/${topic}/records`],
   preview: ({ records }) => records > 0 && note('warn', 'This cannot be undone.'),
-  done: ({ records }) => {
+  done: ({ records, kept }) => {
     emit('records');
-    return `Deleted ${plural(records, 'record')}.`;
+    return `Deleted ${plural(records, 'record')}${kept ? `, and kept ${plural(kept, 'newer record')}` : ''}.`;
   },
 });
 
+export const emptyTopic = topic => ({
+  ...recordDeletion(topic),
+  title: `Empty ${topic}`,
+  about: 'The topic, its settings and the offsets of groups remain. '
+    + 'To delete the old records of one partition, open the tab Partitions.',
+  request: (_, checked) =>
+    ['DELETE', withQuery(url`/v1/topics/${topic}/records`, { start_offsets: checked?.start_offsets.join() })],
+  command: () => ['topics', 'delete-records', topic, '--all'],
+});
+
+export const deleteRecords = (topic, partition) => ({
+  ...recordDeletion(topic),
+  title: `Delete records of ${topic}-${partition}`,
+  fields: [
+    field('which', 'Delete', { choices: [['offset', 'The records before an offset'],
+      ['time', 'The records before a time'], ['all', 'All records of the partition']] }),
+    field('offset', 'First offset to keep', { type: 'integer', when: ({ which }) => which === 'offset' }),
+    field('time', 'Local time', { type: 'time', when: ({ which }) => which === 'time' }),
+  ],
+  request: ({ which, offset, time }, checked) =>
+    ['DELETE', withQuery(url`/v1/topics/${topic}/partitions/${partition}/records`,
+      checked ? { before_offset: checked.start_offsets[0] }
+        : { before_offset: offset, before_ms: time, all: which === 'all' })],
+  command: ({ which, offset, time }) => ['topics', 'delete-records', `${topic}:${partition}`,
+    which === 'all' ? '--all' : [`--before-${which}`, offset ?? new Date(time).toISOString()]],
+});
+
 export const deleteTopic = topic => ({
+  topic,
   title: `Delete ${topic}`,
   danger: true,
   confirm: topic,
@@ -99,6 +128,7 @@ function replay(topic, record, retryTopic) {
     withQuery(url`/v1/topics/${topic}/dead-letters:replay`, { to: readers === 'group' ? retryTopic : to,
       partition: record?.partition, offset: record?.offset, max_records: max })];
   return {
+    topic,
     title: `Replay ${record ? 'a dead letter' : 'dead letters'} of ${topic}`,
     submit: 'Replay',
     style: 'large.letters.cards',
@@ -113,27 +143,38 @@ function replay(topic, record, retryTopic) {
       field('to', 'Target topic', { when: ({ readers }) => readers === 'other' }),
     ],
     request,
-    preview: ({ letters, replayed, remaining }) => {
+    preview: ({ letters, replayed, skipped, remaining }) => {
       if (!letters.length && !remaining) throw new Error('All dead letters were replayed already.');
       const more = remaining && !record ? `, and up to ${exact(remaining)} more` : '';
-      return [note('', `This replays ${plural(replayed, 'record')}${more}.`), table('Dead letters', [
-        ['Partition', row => row.partition, 'num.partition'], ['Offset', row => row.offset, 'num.offset'],
-        ['Reason', row => messageFirst(row.reason), 'grow'],
-        ['Target', row => row.warning ? `${row.to}. ${row.warning}` : row.to ?? `Skipped: ${row.error}`, 'wrap'],
-      ], letters)];
+      const target = ({ to, warning, error }) =>
+        error ? h('span.bad', `Skipped: ${error}`) : [to, warning && `. ${warning}`];
+      return [
+        note('', `This replays ${plural(replayed, 'record')}${more}.`),
+        skipped > 0 && note('warn', `It skips ${plural(skipped, 'record')}.`,
+          !record && ' A later replay of all dead letters leaves them out too, but each can be replayed on its own.'),
+        table('Dead letters', [
+          ['Partition', row => row.partition, 'num.partition'], ['Offset', row => row.offset, 'num.offset'],
+          ['Reason', row => messageFirst(row.reason), 'grow'], ['Target', target, 'wrap'],
+        ], letters),
+      ];
     },
-    run: async (values, signal, show) => {
-      const total = await call(...request(values));
+    run: async (values, signal, show, send) => {
+      const { result: total } = await send(request(values));
       // Records that fail again return to this topic, so the first count bounds the loop.
-      for (let left = record ? 0 : total.remaining; left > 0 && !signal.aborted;) {
+      let left = record ? 0 : total.remaining;
+      while (left > 0 && !signal.aborted) {
         show(note('', `Replayed ${exact(total.replayed)}, ${exact(left)} left…`));
-        const batch = await call(...request(values, Math.min(left, REPLAY_BATCH)));
+        const { result: batch } = await send(request(values, Math.min(left, REPLAY_BATCH))).catch(error => {
+          error.message = `Replayed ${plural(total.replayed, 'record')} before this error: ${error.message}`;
+          throw error;
+        });
         total.replayed += batch.replayed;
         total.skipped += batch.skipped;
         left = Math.min(left - REPLAY_BATCH, batch.remaining);
       }
-      return total;
+      return { ...total, left };
     },
-    done: ({ replayed, skipped }) => `Replayed ${plural(replayed, 'record')}, skipped ${exact(skipped)}.`,
+    done: ({ replayed, skipped, left }) => `Replayed ${plural(replayed, 'record')}, skipped ${exact(skipped)}.${
+      left > 0 ? ` The replay was stopped with ${exact(left)} left.` : ''}`,
   };
 }

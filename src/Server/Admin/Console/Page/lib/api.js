@@ -2,6 +2,9 @@
 import { parse, stringify } from './json.js';
 
 const UNREACHABLE = 'This node does not respond. Every other broker serves the same console.';
+// These codes of a node's 5xx responses mean that it has not begun the change.
+const NOT_BEGUN = [50003, 50101, 50302];
+const WRITE_TIMEOUT_MS = 90_000;
 const bus = new EventTarget();
 
 /** The response of /v1/session. */
@@ -38,15 +41,38 @@ async function send(method, path, body, signal, seen) {
   if (response.ok) return response;
   if (response.status === 401 && path !== '/v1/session') emit('unauthorized');
   const error = await response.json().catch(() => ({}));
-  throw Object.assign(new Error(error.message ?? `HTTP ${response.status}`), { status: response.status });
+  throw refusalOf(error, response.status);
 }
 
-/** Returns the body as `result`, and the `warnings` that the node has for a change. A dry run can also return the
- *  `state` that it has found. With that as `seen`, the node rejects the change if the state is another one by then. */
-export async function change(method, path, body, signal, seen) {
-  const response = await send(method, path, body, signal, seen), text = await response.text();
+/** Converts the body of an error. */
+export const refusalOf = ({ error_code: code, message }, status) =>
+  Object.assign(new Error(message ?? `HTTP ${status}`), { status, code });
+
+/** Sends a request that changes nothing. Returns the body as `result`, and the `warnings` of the node. A dry run can
+ *  also return the `state` that it has found. */
+export async function ask(method, path, body, signal, seen) {
+  const response = await send(method, path, body, signal, seen), text = await response.text().catch(unreachable);
   const warnings = JSON.parse(`[${response.headers.get('kraftsharp-warning') ?? ''}]`);
   return { result: text ? parse(text) : null, warnings, state: response.headers.get('etag') };
+}
+
+/** Returns the error for a write that has failed with `cause`. It has `isInDoubt` unless the node has refused. */
+export function failureOfWrite(cause) {
+  if (cause.status < 500 || NOT_BEGUN.includes(cause.code)) return cause;
+  const reason = cause.status ? cause.message.replace(/\.?$/, '.') : 'The response of the node did not arrive.';
+  return Object.assign(new Error(`${reason} The change may have been made, so check before you try again.`),
+    { isInDoubt: true, reason, status: cause.status });
+}
+
+/** Works like `ask` for any request. The error of a write says if it may have been made. With the `state` of a dry run
+ *  as `seen`, the node rejects the change if the state is another one by then. */
+export async function change(method, path, body, signal, seen) {
+  if (method === 'GET' || /[?&]dry_run=true/.test(path)) return ask(method, path, body, signal);
+  try {
+    return await ask(method, path, body, AbortSignal.timeout(WRITE_TIMEOUT_MS), seen);
+  } catch (error) {
+    throw failureOfWrite(error);
+  }
 }
 
 export const call = async (method, path, body, signal) => (await change(method, path, body, signal)).result;

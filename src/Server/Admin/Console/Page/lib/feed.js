@@ -1,12 +1,15 @@
-import { search } from './api.js';
+import { get, search, url } from './api.js';
 
-const PAGE = { limit: 50, preview: 2000 }, TAIL_INTERVAL = 500;
+const PAGE = { limit: 50, preview: 2000 }, TAIL_INTERVAL = 500, MAX_PARTITIONS = 1000;
 
-/** One page of records, or the live tail of a topic. A cursor has one offset for each partition. */
+/** One page of records, or the live tail of a topic. A cursor has one offset for each partition.
+ *  Offsets mean nothing in a later topic of the same name, so each search names the `topicId` of the first. */
 export class Feed {
   #run = new AbortController();
+  #query = null;
+  #checkedUpTo = null;
 
-  constructor(topic, onChange) { Object.assign(this, { topic, onChange }); }
+  constructor(topic, topicId, onChange) { Object.assign(this, { topic, topicId, onChange }); }
 
   stop() {
     this.#run.abort();
@@ -19,9 +22,12 @@ export class Feed {
     const { signal } = this.#run = new AbortController();
     const order = after ? 'oldest' : before ? 'newest' : query.order;
     const update = state => signal.aborted || this.onChange(Object.assign(this, state));
-    update({ records: [], progress: null, error: null, older: null, newer: null, isSearching: true, isSampled: false });
+    this.#query = query;
+    this.#checkedUpTo = null;
+    update({ records: [], progress: null, error: null, older: null, newer: null, isSearching: true, isSampled: false,
+      hasNewHits: false });
     try {
-      await search(this.topic, { ...query, ...PAGE, order, before, after }, signal, ({ records, progress }) => {
+      await this.#search({ order, before, after }, signal, ({ records, progress }) => {
         const hasMore = progress?.has_more || progress?.type === 'progress';
         update({
           progress,
@@ -34,16 +40,42 @@ export class Feed {
     } catch (error) {
       update({ isSearching: false, error });
     }
-    if (live && !(this.error?.status < 500)) await this.#tail(query, signal, update);
+    if (live && !(this.error?.status < 500)) await this.#tail(signal, update);
+  }
+
+  /** True if a listed record lies before the start of its partition now. */
+  async hasDeletedRecords(signal) {
+    const { records } = this, partitions = records.map(record => record.partition), from = Math.min(...partitions);
+    if (!records.length) return false;
+    const count = Math.min(Math.max(...partitions) - from + 1, MAX_PARTITIONS);
+    const states = await get(url`/v1/topics/${this.topic}/partitions?from=${from}&count=${count}`, signal);
+    return records.some(({ partition, offset }) => offset < states[partition - from]?.log_start_offset);
+  }
+
+  /** Sets `hasNewHits` and `newer` if hits have arrived after a page that had the newest ones. */
+  async lookForNewHits() {
+    const { progress } = this, { signal } = this.#run;
+    if (this.newer || progress?.type !== 'end' || progress.errors.length) return;
+    const after = this.#checkedUpTo ?? progress.newer;
+    const { progress: found } = await this.#search({ order: 'oldest', after, count: true, limit: 1 }, signal);
+    this.#checkedUpTo = found.newer;
+    if (found.hits) this.onChange(Object.assign(this, { hasNewHits: true, newer: progress.newer }));
+  }
+
+  #search(range, signal, onProgress) {
+    return search(this.topic, { ...this.#query, ...PAGE, ...range, topic_id: this.topicId }, signal, result => {
+      this.topicId ??= result.progress?.topic_id;
+      onProgress?.(result);
+    });
   }
 
   // Asking for the newest records each time keeps a page from falling behind a fast topic.
-  async #tail(query, signal, update) {
+  async #tail(signal, update) {
     for (let after = this.progress?.newer; !signal.aborted;) {
       await new Promise(resolve => setTimeout(resolve, TAIL_INTERVAL));
       if (document.hidden) continue;
       try {
-        const { records: added, progress } = await search(this.topic, { ...query, ...PAGE, after }, signal);
+        const { records: added, progress } = await this.#search({ after }, signal);
         const records = [...added, ...this.records].slice(0, PAGE.limit), older = progress.newer.split('.');
         for (const record of records) older[record.partition] = record.offset;
         after = progress.newer;

@@ -44,7 +44,18 @@ export const readable = text => text.replace(/\\\\|\\ud[89ab][\da-f]{2}\\ud[c-f]
   return /["\\\p{C}\p{Z}\p{Default_Ignorable_Code_Point}]/u.test(character) ? escape : character;
 });
 
-export const compact = text => text.match(TOKENS).join('');
+export const compact = text => text.match(TOKENS).map(token => token[0] === '"' ? token : token.replace(/\s/g, ''))
+  .join('');
+
+/** Returns the deepest nesting of objects and arrays. */
+export function depthOf(text) {
+  let depth = 0, deepest = 0;
+  for (const token of text.match(TOKENS)) {
+    if (token === '{' || token === '[') deepest = Math.max(deepest, ++depth);
+    if (token === '}' || token === ']') depth--;
+  }
+  return deepest;
+}
 
 /** Indents JSON without changing a token. Returns other text as it is. */
 export function pretty(text) {

@@ -3,7 +3,7 @@ import { fill, h } from '../lib/dom.js';
 import { change, get, getAll, url } from '../lib/api.js';
 import { changeButton, changed, clusterRights, openAction, requiring } from '../ui/dialogs.js';
 import { LIST_QUERY, pagedTable } from '../ui/lists.js';
-import { showWords } from '../ui/units.js';
+import { resolveUnit, showWords } from '../ui/units.js';
 import { button, note, options, pill, soft, toolbar } from '../ui/widgets.js';
 
 const SOURCES = { DYNAMIC_TOPIC_CONFIG: 'Topic', DYNAMIC_BROKER_CONFIG: 'Broker',
@@ -52,13 +52,14 @@ export function configsTab(view, resource, owner) {
       return `${value === null ? 'Reset' : 'Saved'} ${row.name}.`;
     };
     try {
+      if (value && !row.is_sensitive) await resolveUnit(row.name, value);
       const { result: loss, warnings: doubts } = await change('POST', `${target}?dry_run=true&estimate=true`, body);
       if (document.querySelector('dialog[open]')) return; // after a double click
       const idle = doubts.find(text => NOTHING.test(text));
       if (idle) throw new Error(idle);
       if (loss || (doubts.length && VALIDATION.test(row.name))) {
         return openAction({
-          title: `Change ${row.name}`, submit: 'Change', danger: true, done,
+          title: `Change ${row.name}`, submit: 'Change', danger: true, done, topic: resource === 'topic' && owner,
           confirm: !loss || loss.records === 0 ? undefined : resource === 'topic' ? owner : row.name,
           request: () => ['POST', target, body],
           check: () => loss,

@@ -12,7 +12,10 @@ import { deleteGroup, resetOffsets } from '../actions/groups.js';
 import { groupState, progressOf } from './groups.js';
 
 const MAX_LINES = 24, LINE_HEIGHT = 17;
+const SHARE_NOTE = 'The lag includes the partitions from which no member has fetched yet. '
+  + 'The setting share.auto.offset.reset of the group decides where it starts there.';
 
+const isShare = group => group.type.toLowerCase() === 'share';
 const ago = ms => (ms ?? null) === null ? '–' : `${duration(Math.max(1, Math.round(ms / 1000)) * 1000)} ago`;
 
 export function groupPage(view, id) {
@@ -45,12 +48,13 @@ export function groupPage(view, id) {
             group.assignor && `, assignor ${group.assignor}`, group.epoch !== null && `, epoch ${group.epoch}`, '.')),
         figures(['Progress', isRetrying ? 'Retrying' : listed ? progressOf(listed) : '–'],
           ['Lag', exact(group.full_lag)], ['Oldest unread', duration(ages.lag_age_ms)],
-          group.retries
-            ? ['Waiting for a retry', link(url`#/groups/${group.retries.group_id}`, exact(group.retries.waiting))]
-            : ['Last commit', ago(ages.last_commit_age_ms)],
+          ...group.retries
+            ? [['Waiting for a retry', link(url`#/groups/${group.retries.group_id}`, exact(group.retries.waiting))]]
+            : isShare(group) ? [] : [['Last commit', ago(ages.last_commit_age_ms)]],
           ['Consume rate', rate(listed?.rate)], ['Produce rate', rate(listed?.produce_rate)]),
         section('Members', h('div.members', memberTable(group, members), diagram(group))),
-        section('Offsets', hint('After a restart or a rebalance, a consumer continues at the committed offset.'),
+        section('Offsets', hint(isShare(group) ? 'All records before the start offset are done. Later ones can be too.'
+          : 'After a restart or a rebalance, a consumer continues at the committed offset.'),
           offsetTable(view, group, listed, members,
             new Map(ages.partitions.map(row => [partitionName(row), row])))),
       ];
@@ -81,16 +85,18 @@ const workers = group => [
   ], group.members)),
 ];
 
-function progress({ lags, full_lag: lag, full_lag_note: note, retries }, listed) {
+function progress(group, listed) {
+  const { lags, full_lag: lag, full_lag_note: note, retries } = group;
   if (listed?.progress === 'caught_up' && listed.full_lag === lag) {
     if (retries?.note) return 'No new job waits.';
     return ['The group has caught up.', lag > 0 && ' Its lag has only markers, and aborted or deleted records.'];
   }
   const leaderless = lags.filter(row => row.end === null).length;
-  return [lags.every(row => row.current === null) && 'The group has committed no offsets. ',
+  return [!isShare(group) && lags.every(row => row.current === null) && 'The group has committed no offsets. ',
     lag > 0 && `The group is ${note ? 'up to ' : ''}${plural(lag, 'record')} behind. `,
     listed?.waiting_partitions > 0 && 'Some partitions stand still while their member reads the backlog of another. ',
-    leaderless > 0 && `The lag of ${plural(leaderless, 'partition')} is unknown: no leader responds. `, note];
+    leaderless > 0 && `The lag of ${plural(leaderless, 'partition')} is unknown: no leader responds. `,
+    note && isShare(group) ? SHARE_NOTE : note];
 }
 
 function memberTable(group, members) {
@@ -104,7 +110,8 @@ function memberTable(group, members) {
       : [...Map.groupBy(assignment, item => item.topic)].map(([topic, items]) =>
         h('div.row', topicLink(topic), items.map(item => item.partition).sort((a, b) => a - b).join(', '))), 'grow'],
     ['Member id', ({ member_id }) => h('span', { title: member_id }, member_id), 'mono.soft.clip.wide'],
-    ['Lag', member => exact(lagOf(member)), 'num'],
+    // The members of a share group read the same partitions, so none has a lag of its own.
+    !isShare(group) && ['Lag', member => exact(lagOf(member)), 'num'],
   ], group.members);
 }
 
@@ -122,17 +129,16 @@ function diagram({ members }) {
 }
 
 function offsetTable(view, group, listed, members, ages) {
-  const isShare = group.type.toLowerCase() === 'share';
   const largest = group.lags.reduce((max, row) => Math.max(max, Number(row.lag)), 0);
   return pagedTable(view, 'Offsets', [
     ['Partition', row => link(url`#/topics/${row.topic}/partitions/${row.partition}`, partitionName(row)), 'grow'],
-    !isShare && ['Member', row => members.get(row.member_id)?.() ?? soft('None'), 'clip.wide'],
-    [isShare ? 'Start offset' : 'Committed', row => row.current === null ? '–' : h('a', {
+    !isShare(group) && ['Member', row => members.get(row.member_id)?.() ?? soft('None'), 'clip.wide'],
+    [isShare(group) ? 'Start offset' : 'Committed', row => row.current === null ? '–' : h('a', {
       title: 'Show the next records of the group',
       href: url`#/topics/${row.topic}?partitions=${row.partition}&from_offset=${row.current}&order=oldest`,
     }, exact(row.current)), 'num'],
     ['High watermark', row => exact(row.end), 'num.wide'],
-    !isShare && ['Last commit', row => ago(ages.get(partitionName(row))?.last_commit_age_ms), 'num.extra'],
+    !isShare(group) && ['Last commit', row => ago(ages.get(partitionName(row))?.last_commit_age_ms), 'num.extra'],
     ['Oldest unread', row => duration(ages.get(partitionName(row))?.lag_age_ms), 'num.wide'],
     ['Lag', row => [exact(row.lag), meter(Number(row.lag) / largest)], 'num'],
     ['', row =>

@@ -1,9 +1,9 @@
 import { fill, h } from '../lib/dom.js';
-import { call, session } from '../lib/api.js';
+import { ask, session } from '../lib/api.js';
 import { field, fieldSet } from '../ui/forms.js';
 import { note } from '../ui/widgets.js';
 
-const logIn = body => call('POST', '/v1/session', body);
+const logIn = body => ask('POST', '/v1/session', body);
 
 export function loginPage(onLogin) {
   const form = (text, ...inputs) => {

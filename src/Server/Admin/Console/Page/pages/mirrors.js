@@ -43,7 +43,7 @@ function planOf({ warnings, plan }) {
   const copied = (plan ?? []).filter(item => item.result === 'copied');
   return [
     warnings.map(warning => note(/^(lost|no room):/.test(warning) ? 'bad' : 'warn', warning)),
-    copied.length > 0 && h('details', h('summary', `Copied: ${plural(copied.length, 'item')}`), h('ul',
+    copied.length > 0 && h('details', h('summary', `To be copied: ${plural(copied.length, 'item')}`), h('ul',
       copied.slice(0, MAX_ITEMS).map(item => h('li', `${item.kind} ${item.name}`, item.detail && `: ${item.detail}`)),
       copied.length > MAX_ITEMS && h('li', 'The command line shows the others.'))),
   ];
@@ -69,6 +69,33 @@ const create = {
     return `Created mirror ${change.mirror} with ${plural(change.topics.length, 'topic')}.${warningsOf(change)}`;
   },
 };
+
+/** Like a new mirror, it has no `request`, and checks only on demand. @param {Mirror} mirror */
+function alter({ mirror: name, source, pattern, acls }) {
+  /** A field that is absent stays as it is. @param {Values} values @param {boolean} isDryRun */
+  const send = (values, isDryRun) => call('POST', url`/v1/mirrors/${name}:alter?dry_run=${isDryRun}`, {
+    source: values.source === source ? undefined : values.source,
+    source_config: values.source_config || undefined,
+    topics: values.topics === (pattern ?? undefined) ? undefined : values.topics ?? '.*',
+    acls: values.acls,
+    accept_loss: values.accept_loss,
+  }, undefined);
+  return {
+    title: `Change ${name}`,
+    about: 'The records that were copied stay.',
+    fields: [
+      field('source', 'Brokers of the source', { value: source }),
+      field('source_config', 'Client properties, with certificates as PEM text',
+        { rows: 5, optional: true, placeholder: 'Keep the present ones' }),
+      { ...TOPICS, value: pattern }, field('acls', 'Copy ACLs too', { type: 'checkbox', value: acls }), ACCEPT_LOSS,
+    ],
+    checkButton: 'Show the plan',
+    check: (/** @type {Values} */ values) => send(values, true),
+    preview: planOf,
+    run: (/** @type {Values} */ values) => send(values, false),
+    done: (/** @type {Change} */ change) => `Changed mirror ${name}.${warningsOf(change)}`,
+  };
+}
 
 /** @param {string} name @param {'promote' | 'failover'} verb */
 const makeWritable = (name, verb) => ({
@@ -181,8 +208,9 @@ const listPage = view => [
 /** @param {View} view @param {string} name */
 const mirrorPage = (view, name) => [
   hint('Clients can read a mirrored topic, but not write to it. Promote or fail over to make it writable.'),
-  toolbar(view.filter('Filter topics'), allows('ALTER') && actions(name)),
+  toolbar(view.filter('Filter topics')),
   view.panel(() => get(url`/v1/mirrors/${name}`, view.signal), (/** @type {Mirror} */ mirror) => [
+    allows('ALTER') && toolbar(clusterButton('Change', alter(mirror)), actions(name)),
     facts(['Source', `${mirror.source}, cluster ${mirror.source_cluster_id}`], ['Topics', mirror.pattern ?? 'All'],
       ['ACLs', mirror.acls ? 'Copied' : 'Not copied'], ['Last contact', lastContact(mirror)]),
     mirror.warnings.map(warning => note('warn', warning)),

@@ -1,9 +1,9 @@
 // Work that spans topics: dead letters, leader balance and reassignments.
 import { h } from '../lib/dom.js';
 import { get } from '../lib/api.js';
-import { byteRate, exact, partitionName, plural, rate } from '../lib/format.js';
+import { byteRate, exact, partitionName, plural, rate, sum } from '../lib/format.js';
 import { overview } from '../lib/live.js';
-import { clusterButton, clusterConfigButton, requiring, writeButton } from '../ui/dialogs.js';
+import { clusterButton, clusterConfigButton, requiring, seenTopics, writeButton } from '../ui/dialogs.js';
 import { LIST_QUERY, loadPage, sortedTable } from '../ui/lists.js';
 import { empty, hint, note, section, table, toolbar, topicLine } from '../ui/widgets.js';
 import { cancelReassignment, elect, throttle } from '../actions/cluster.js';
@@ -11,11 +11,22 @@ import { openReplay } from '../actions/topics.js';
 import { recordCount, topicState } from './topics.js';
 
 const MAX_MOVES = 200;
+const REPLAY_GROUP = '/v1/groups/kraftsharp-replay';
 
-function deadLetterTopics(view) {
+/** Returns the offsets after those that the replays have stored, or null if they are unknown. */
+function waitingIn({ name, records }, progress) {
+  if (!progress) return null;
+  const rows = [...progress.lags, ...progress.uncommitted].filter(row => row.topic === name);
+  return rows.length ? Math.min(records, sum(rows, row => row.lag ?? 0)) : records;
+}
+
+async function deadLetterTopics(view) {
   view.query.sort ??= 'records';
   const { filter = '', show } = view.query;
-  return loadPage(view, 'topics', { filter: `dlq ${filter}`, has_records: !show });
+  const [page, progress] = await Promise.all([loadPage(view, 'topics', { filter: `dlq ${filter}`, has_records: !show }),
+    get(REPLAY_GROUP, view.signal).catch(error => error.status === 404 && { lags: [], uncommitted: [] })]);
+  for (const topic of page.items) seenTopics.set(topic.name, topic);
+  return { ...page, items: page.items.map(topic => ({ ...topic, waiting: waitingIn(topic, progress) })) };
 }
 
 export const deadLettersPage = view => [
@@ -23,7 +34,7 @@ export const deadLettersPage = view => [
   toolbar(view.filter('Filter topics'), view.select('Show', 'show', [['', 'With records'], ['all', 'Also empty']])),
   view.panel(() => deadLetterTopics(view), page => sortedTable(view, 'Dead letter topics', [
     ['Topic', topic => h('div', topicLine(topic.name, page.items), topicState(topic)), 'line', 'name'],
-    ['Records', recordCount, 'num', 'records'],
+    ['Records', recordCount, 'num', 'records'], ['Not replayed', topic => exact(topic.waiting), 'num'],
     ['Rate', topic => rate(topic.records_in), 'num.wide', 'rate'],
     ['', topic => topic.records > 0 && requiring('READ', topic, writeButton('Replay', () => openReplay(topic.name)))],
   ], page, 'No topic with "dlq" in its name has records. Other topics offer the replay above their dead letters.'),

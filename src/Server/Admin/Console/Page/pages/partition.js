@@ -3,10 +3,11 @@ import { h } from '../lib/dom.js';
 import { get, url } from '../lib/api.js';
 import { bytes, clock, dateTime, exact } from '../lib/format.js';
 import { changesLeader } from '../lib/sentences.js';
-import { clusterButton } from '../ui/dialogs.js';
+import { actionButton, clusterButton, requiring, seenTopics } from '../ui/dialogs.js';
 import { PAGE_SIZE, offsetOf, pager } from '../ui/lists.js';
 import { colour, dot, empty, hint, link, meter, nodeTag, pill, scroller, section, soft, table } from '../ui/widgets.js';
 import { elect, reassign } from '../actions/cluster.js';
+import { deleteRecords } from '../actions/topics.js';
 
 const STORY_COLUMNS = 40;
 
@@ -15,11 +16,13 @@ const roleOf = (state, id) => state.leader === id ? 'leader' : state.isr.include
 const toneOf = (state, id) => state.isr.includes(id) ? colour(id) : state.elr.includes(id) ? 'eligible' : 'offline';
 export const replicaDot = (state, id) => dot(toneOf(state, id));
 
-const actions = (topic, { partition, leader, replicas }) => [
+const actions = (view, topic, { partition, leader, replicas }) => [
   leader !== replicas[0]
     && clusterButton('Elect leader', elect(leader === null ? 'unclean' : 'preferred', { topic, partition })),
   clusterButton('Reassign', reassign({ topic, partition }, replicas)),
   h('a.button', { href: url`#/topics/${topic}?partitions=${partition}` }, 'Records'),
+  !view.isReadOnly
+    && requiring('DELETE', seenTopics.get(topic), actionButton('Delete records', deleteRecords(topic, partition))),
 ];
 
 export function partitionsTab(view, topic) {
@@ -40,7 +43,7 @@ export function partitionsTab(view, topic) {
         ['Start offset', state => exact(state.log_start_offset), 'num.extra'],
         ['High watermark', state => exact(state.high_watermark), 'num.wide'],
         ['Size', state => [bytes(size(state)), meter(size(state) / largest)], 'num'],
-        ['', state => actions(topic, state), 'wide'],
+        ['', state => actions(view, topic, state), 'wide'],
       ], states, { key: state => state.partition }), pager(view, partitions_count)];
     }, { every: 2000, watch: ['page'] }),
   ];
@@ -52,7 +55,7 @@ export function partitionDetail(view, topic, partition) {
     .map(path => get(base + path, view.signal)));
   return [
     view.panel(load, ([[state], replicas, records]) => [
-      section([`Partition ${partition}`, actions(topic, state)],
+      section([`Partition ${partition}`, actions(view, topic, state)],
         h('p.lead', state.leader === null ? h('b.bad', 'No leader') : h('b', `Broker ${state.leader} leads`),
           ` in epoch ${state.leader_epoch}. ${state.isr.length} of ${state.replicas.length} replicas are in sync.`),
         hint('An eligible replica is out of sync, but has all committed records and can still become the leader.'),

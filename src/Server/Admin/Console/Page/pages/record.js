@@ -16,6 +16,11 @@ const FORMATS = {
   Base64: data => toBase64(storedBytes(data)),
 };
 
+function schemaLink({ subject, version, id, is_deleted: isDeleted }) {
+  const text = `${subject}, version ${version}, id ${id}`;
+  return isDeleted ? [text, soft(' (deleted)')] : link(url`#/schemas/${subject}?version=${version}`, text);
+}
+
 function payload(title, data) {
   if (!data) return section(title, soft(title === 'Value' ? 'null (a tombstone in a compacted topic)' : 'null'));
   const element = h('div'), hasJson = data.format === 'json' && isJson(data.text), { schema, shown } = data;
@@ -27,8 +32,7 @@ function payload(title, data) {
       h('div.segments', { role: 'group', 'aria-label': `${title} view` }, names
         .map(name => button(name, () => show(name), 'small', { 'aria-pressed': String(name === format) }))),
       copyButton(`Copy ${title.toLowerCase()}`, () => textOf(format))],
-    schema && h('p', pill(schema.type, 'accent'), ' ', link(url`#/schemas/${schema.subject}?version=${schema.version}`,
-      `${schema.subject}, version ${schema.version}, id ${schema.id}`)),
+    schema && h('p', pill(schema.type, 'accent'), ' ', schemaLink(schema)),
     data.encoding && h('p', pill('MessagePack', 'accent')),
     h(format === 'Hex' ? 'div.hex' : 'div',
       format === 'JSON' ? jsonCode(readable(textOf(format))) : code(textOf(format)))));
@@ -45,7 +49,7 @@ function details(view, topic, record, close) {
       close();
       produce(topic, record);
     }, 'small'), reason && writeButton('Replay', () => openReplay(topic, record), 'small'),
-    copyButton('Copy record', () => jsonLine(topic, record, true)), copyButton('Copy link', () => location.href)),
+    copyButton('Copy record', () => jsonLine(record, true)), copyButton('Copy link', () => location.href)),
     reason && note('warn', reason), payload('Key', record.key), payload('Value', record.value),
     section([h('span', 'Headers ', headers.length > 0 && h('small', headers.length))],
       headers.length ? facts(...headers.map(({ name, value }) => [name, headerValue(value)])) : soft('None')),
@@ -58,18 +62,22 @@ function details(view, topic, record, close) {
       ['Leader epoch', batch.leader_epoch])));
 }
 
-async function read(view, topic, id, signal, close) {
+/** Returns the `record`, or the `problem` as a note. */
+async function read(view, topic, id, signal, preview) {
   const [partitions, offset = 0] = id.split('-'), { raw, key_format } = view.query;
   try {
-    const { records: [record], progress } = await search(topic,
-      { partitions, from_offset: offset, to_offset: offset, committed: 'false', raw, msgpack: !raw, key_format },
-      signal);
-    return record ? details(view, topic, record, close) : note('warn', progress.errors[0]?.message
-      ?? 'There is no record at this offset. Retention or compaction may have removed it.');
+    const { records: [record], progress } = await search(topic, { partitions, from_offset: offset, to_offset: offset,
+      committed: 'false', raw, msgpack: !raw, key_format, preview }, signal);
+    return { record, problem: !record && note('warn', progress.errors[0]?.message
+      ?? 'There is no record at this offset. It may have been deleted, or removed by retention or compaction.') };
   } catch (error) {
-    return note('bad', error.message);
+    return { problem: note('bad', error.message) };
   }
 }
+
+/** Sums up what can change about a stored record. */
+const stateOf = ({ record, problem }) =>
+  record ? [record.key, record.value].map(data => data?.schema?.is_deleted).join() : problem.textContent;
 
 /** Opens the panel for records, beside the list if the window has room. `move` gets -1 or 1.
  *  `show` takes the id "partition-offset", and `enable` a function that says if a move is possible. */
@@ -92,16 +100,23 @@ export function openPanel(view, topic, move, onclose) {
   return {
     // A disabled button would lose the focus.
     enable: canMove => steps.forEach(({ step, element }) => { element.ariaDisabled = !canMove(step); }),
-    async show(id) {
+    close: () => dialog.close(),
+    show(id) {
       request?.abort();
       request = new AbortController();
       const signal = AbortSignal.any([request.signal, dialog.signal]);
       title.textContent = dialog.ariaLabel = `Partition ${id.replace('-', ', offset ')}`;
       body.inert = true;
-      const content = await read(view, topic, id, signal, () => dialog.close());
-      if (signal.aborted) return;
-      body.replaceChildren(content);
-      body.inert = false;
+      let shown;
+      view.follow(async () => {
+        // One byte of a record is enough to see that it is still there.
+        if (shown && shown === stateOf(await read(view, topic, id, signal, 1))) return;
+        const found = await read(view, topic, id, signal);
+        if (signal.aborted) return;
+        shown = stateOf(found);
+        body.replaceChildren(found.problem || details(view, topic, found.record, () => dialog.close()));
+        body.inert = false;
+      }, { signal });
     },
   };
 }

@@ -1,18 +1,19 @@
 // The records of all partitions: search, pages and live tail.
-import { search, url, withQuery } from '../lib/api.js';
+import { get, url } from '../lib/api.js';
 import { fill, h } from '../lib/dom.js';
 import { Feed } from '../lib/feed.js';
-import { byteRate, bytes, duration, firstOf, fromBase64, hex, plural, sum, timestamp, utf8 } from '../lib/format.js';
-import { readable } from '../lib/json.js';
+import { byteRate, bytes, duration, firstOf, plural, timestamp, utf8 } from '../lib/format.js';
 import { recall, remember } from '../lib/remembered.js';
 import { openAction, writeButton } from '../ui/dialogs.js';
 import { field, fieldSet, lines, list } from '../ui/forms.js';
+import { preview } from '../ui/preview.js';
 import { showSaved } from '../ui/saved.js';
-import { button, empty, hint, link, meter, note, options, pill, section, soft, table, toolbar } from '../ui/widgets.js';
+import { button, empty, hint, meter, note, options, pill, soft, table, toolbar } from '../ui/widgets.js';
 import { VALUE, chooseColumns, dataIn, envelopeColumns, isPath, titleOf, withSearched } from '../actions/columns.js';
 import { exportRecords } from '../actions/export.js';
 import { KEY_LABELS } from '../actions/produce.js';
 import { deadLetterReason, openReplay } from '../actions/topics.js';
+import { otherTopics } from './other-topics.js';
 import { openPanel } from './record.js';
 
 const MODES = [
@@ -34,8 +35,7 @@ const FILTERS = [
 const KEY_FORMATS = [['', 'Keys as stored'], ...Object.entries(KEY_LABELS).filter(([name]) => name !== 'uuid')
   .map(([name, label]) => [name, `Keys as ${label}`])];
 const SHORT_TEXT = 20;
-const OTHER_TOPICS = { limit: 10, preview: 2000 };
-const FIRST_PAGE = { before: null, after: null };
+const FIRST_PAGE = { before: null, after: null, topic_id: null };
 
 const idOf = record => `${record.partition}-${record.offset}`;
 const sizeOf = ({ key, value, headers }) => headers.reduce(
@@ -44,7 +44,7 @@ const activeFilters = view => FILTERS.filter(({ name }) => view.query[name]);
 
 /** Converts the query of the page's address to that of the search route. */
 function searchQuery({ query }) {
-  const { uncommitted, topics: _, ...result } = Object.fromEntries(FILTERS.map(({ name }) => [name, query[name]]));
+  const { uncommitted, ...result } = Object.fromEntries(FILTERS.map(({ name }) => [name, query[name]]));
   const [mode] = MODES.find(([name]) => name === query.by) ?? MODES[0];
   Object.assign(result, { header: lines(query.header), where: lines(query.where), order: query.order ?? 'newest',
     partitions: list(query.partitions).join(), committed: uncommitted && 'false', msgpack: !query.raw,
@@ -54,16 +54,22 @@ function searchQuery({ query }) {
 
 export function recordsTab(view, topic) {
   const status = h('div.status'), messages = h('div'), rows = h('div.records.cards'), footer = h('div.pager');
-  const feed = new Feed(topic, draw), saved = h('span.saved');
+  const feed = new Feed(topic, view.query.topic_id, draw), saved = h('span.saved');
   const others = otherTopics(view, topic);
-  let panel, suggested;
+  let panel, suggested, isRecreated = false;
   const columns = () => view.query.columns ? lines(view.query.columns) : suggested ?? [VALUE];
-  const load = () =>
-    feed.load({ ...searchQuery(view), field: columns().filter(isPath), where_fields: true, dates: true }, view.query);
+  const load = () => feed.load({ ...searchQuery(view), topics: null, field: columns().filter(isPath),
+    where_fields: true, dates: true }, view.query);
   const go = changes => {
     view.set({ ...FIRST_PAGE, ...changes }, true);
-    if ('q' in changes) others.load();
+    if ('q' in changes) others.load(searchQuery(view));
     return load();
+  };
+  const pageAt = cursor => ({ ...cursor, topic_id: feed.topicId, live: null });
+  const restart = () => {
+    view.set(FIRST_PAGE);
+    others.load(searchQuery(view));
+    load();
   };
   const setColumns = chosen => {
     remember('columns', topic, chosen);
@@ -78,7 +84,8 @@ export function recordsTab(view, topic) {
   } }, options(KEY_FORMATS));
   const stop = () => {
     feed.stop();
-    view.set({ live: null });
+    // The address keeps the paused records, for the Back button and for a link.
+    if (view.query.live) view.set(pageAt({ before: feed.progress?.newer }));
     draw();
   };
   const currentLink = () => rows.querySelector('[aria-current]');
@@ -98,9 +105,24 @@ export function recordsTab(view, topic) {
     if (view.query.live) stop();
     open(idOf(record));
   };
-  const tail = button('', () => view.query.live ? stop() : go({ live: true, order: null }), 'tail');
-  const form = searchForm(view, go, keyFormat, tail,
-    button('Export', () => openAction(exportRecords(topic, searchQuery(view), columns()))));
+  const tail = button('', () => view.query.live ? stop() : form.run({ live: true, order: null }), 'tail');
+  const form = searchForm(view, go, keyFormat, tail, button('Export', () => form.runIfEdited()
+    && openAction(exportRecords(topic, { ...searchQuery(view), topic_id: feed.topicId }, columns()))));
+
+  async function followTopic() {
+    const { topic_id: id } = await get(url`~/topics/${topic}`, view.signal);
+    if (feed.topicId ? feed.topicId !== id : feed.error?.status === 404) {
+      isRecreated = !!feed.topicId;
+      feed.topicId = id;
+      panel?.close();
+      restart();
+    } else if (await feed.hasDeletedRecords(view.signal)) {
+      load();
+    } else if (!view.query.live) {
+      await feed.lookForNewHits();
+      if (feed.hasNewHits && !feed.records.length) restart();
+    }
+  }
 
   /** Returns the `record` above or below the open one, or the `page` that has it. */
   function neighbour(step) {
@@ -113,7 +135,7 @@ export function recordsTab(view, topic) {
 
   async function move(step) {
     const { record, page } = neighbour(step) ?? {}, from = view.query.record;
-    if (page) await go({ ...page, live: null });
+    if (page) await go(pageAt(page));
     const next = page ? feed.records.at(step > 0 ? 0 : -1) : record;
     if (next && view.query.record === from && !view.signal.aborted) choose(next);
   }
@@ -135,7 +157,7 @@ export function recordsTab(view, topic) {
       if (suggested?.some(isPath)) return void load();
     }
     const step = (text, cursor, name) =>
-      button(text, () => go({ [name]: cursor, live: null }), 'small', { disabled: !cursor || isSearching });
+      button(text, () => go(pageAt({ [name]: cursor })), 'small', { disabled: !cursor || isSearching });
     const steps = () => [step('Newer', !live && feed.newer, 'after'), step('Older', feed.older, 'before')];
     const hasLetters = records.some(record => deadLetterReason(topic, record));
     form.elements.order.value = order ?? '';
@@ -147,7 +169,8 @@ export function recordsTab(view, topic) {
     showSaved(saved, view.path, topic,
       Object.fromEntries(['q', 'by', ...FILTERS.map(({ name }) => name)].map(name => [name, view.query[name]])));
     panel?.enable(neighbour);
-    fill(messages, warnings(feed));
+    fill(messages, isRecreated && note('warn', 'This topic was deleted and created again. The list shows the new one.'),
+      warnings(feed));
     fill(rows, records.length ? recordTable(view, records, columns(), choose, hasLetters && topic)
       : progress?.type === 'end' && !progress.errors.length && empty(
         before || after ? 'No more records in this direction.'
@@ -157,60 +180,20 @@ export function recordsTab(view, topic) {
   }
 
   view.signal.addEventListener('abort', () => feed.stop());
-  view.on('records', load);
+  view.on('records', restart);
   if (!view.query.columns) view.set({ columns: recall('columns', topic).join('\n') });
   if (!view.query.key_format) view.set({ key_format: recall('keys', topic)[0] });
   keyFormat.value = view.query.key_format ?? '';
   load();
-  others.load();
+  others.load(searchQuery(view));
+  view.follow(followTopic, { events: ['committed'] });
   if (view.query.record) queueMicrotask(() => open(view.query.record));
   return [hint('Each leader searches its own partitions, and sends only the matching records.'),
-    form, status, messages, rows, footer, others.element];
+    form, others.totals, status, messages, rows, footer, others.element];
 }
 
-/** The first hits of the same search in the topics of the filter "Also search these topics". */
-function otherTopics(view, topic) {
-  const element = h('div.other-topics');
-  let run = new AbortController();
-  const ownOnly = { partitions: null, from_offset: null, to_offset: null, key_format: null };
-  const address = (name, record) => withQuery(url`#/topics/${name}`,
-    { ...view.query, ...ownOnly, ...FIRST_PAGE, topics: null, columns: null, live: null, record });
-
-  function show({ records, ends }, isDone) {
-    const hits = records.filter(record => record.topic !== topic), done = ends.filter(end => end.topic !== topic);
-    const empties = done.filter(end => end.summary), needle = !view.query.by && view.query.q;
-    fill(element, section('Other topics', !isDone && hint('Searching…'),
-      hits.length > 0 && h('div.records.cards', table('Hits in other topics', [
-        ['Topic', record => link(address(record.topic, idOf(record)), record.topic)],
-        ['Time', record => timestamp(record.timestamp_ms)],
-        ['Partition', record => record.partition, 'num.partition'], ['Offset', record => record.offset, 'num.offset'],
-        ['Key', record => preview(record.key, needle), 'mono.clip'],
-        ['Value', record => preview(record.value, needle), 'mono.clip.value'],
-      ], hits)),
-      done.filter(end => end.has_more).map(end => h('p', link(address(end.topic), `More hits in ${end.topic}`))),
-      empties.length > 0 && h('p.soft', `No hit in ${plural(sum(empties, end => Number(end.scanned_records)), 'record')
-      } of ${firstOf(empties.map(end => end.topic), 20)}.`),
-      done.map(end => [...end.errors.map(one => `Partition ${one.partition}: ${one.message}`), ...end.warnings]
-        .map(text => note('warn', `${end.topic}: ${text}`)))));
-  }
-
-  async function load() {
-    run.abort();
-    run = new AbortController();
-    const signal = AbortSignal.any([run.signal, view.signal]);
-    fill(element);
-    if (!view.query.topics) return;
-    try {
-      const query = { ...searchQuery(view), ...ownOnly, ...OTHER_TOPICS, topic: view.query.topics };
-      show(await search(null, query, signal, result => show(result, false)), true);
-    } catch (error) {
-      if (!signal.aborted) fill(element, section('Other topics', note('bad', error.message)));
-    }
-  }
-
-  return { element, load };
-}
-
+/** Returns the form. Its `run` starts the search that is typed, with `changes` to the address, and `runIfEdited` does
+ *  so unless the list shows that search. Both return false if a field is invalid. */
 function searchForm(view, go, ...buttons) {
   const filters = fieldSet(FILTERS.map(item => ({ ...item, optional: true, value: view.query[item.name] })));
   const error = h('div'), box = h('div.filters', { hidden: !activeFilters(view).length }, filters.element);
@@ -232,31 +215,40 @@ function searchForm(view, go, ...buttons) {
     fill(toggle, 'Filters', activeFilters(view).length > 0 && ` (${activeFilters(view).length})`);
   }
 
-  function onsubmit(event) {
-    event.preventDefault();
+  function withTyped(use) {
     fill(error);
     try {
-      go({ ...filters.read(), q: text.value, by: by.value !== 'text' && by.value, order: order.value,
+      use({ ...filters.read(), q: text.value, by: by.value !== 'text' && by.value, order: order.value,
         live: !order.value && view.query.live });
     } catch (failure) {
       fill(error, note('bad', failure.message));
     }
     update();
+    return !error.hasChildNodes();
   }
 
+  const run = changes => withTyped(typed => go({ ...typed, ...changes }));
+  const runIfEdited = () => withTyped(typed => view.address(typed) !== view.address({}) && go(typed));
+  const onsubmit = event => {
+    event.preventDefault();
+    run();
+  };
   update();
-  return h('form.search', { role: 'search', onsubmit },
+  const form = h('form.search', { role: 'search', onsubmit },
     toolbar(h('div.query', by, text, h('button', 'Search')), toggle, order, buttons), box, error);
+  return Object.assign(form, { run, runIfEdited });
 }
 
-function statusText({ records, progress, isSearching, isSampled }, live) {
+function statusText({ records, progress, isSearching, isSampled, older, newer, hasNewHits }, live) {
   if (live && !isSearching) {
     return [pill('Live', 'good'), isSampled && ' Showing the newest records. Pause to page through all.'];
   }
   const state = isSearching ? 'Searching… ' : progress?.type === 'end' ? '' : 'Stopped. ';
-  return [state, progress && [plural(records.length, 'record'), h(isSearching ? 'span' : 'span.wide',
-    ` · scanned ${bytes(progress.scanned_bytes)} of ${bytes(progress.total_bytes)} in ${
-      duration(progress.elapsed_ms)} (${byteRate(progress.bytes_per_second)})`)]];
+  const count = `${plural(records.length, 'record')}${!isSearching && (older || newer) ? ' on this page' : ''}`;
+  return [state, hasNewHits && h('b', 'Newer records have arrived. '),
+    progress && [count, h(isSearching ? 'span' : 'span.wide',
+      ` · scanned ${bytes(progress.scanned_bytes)} of ${bytes(progress.total_bytes)} in ${
+        duration(progress.elapsed_ms)} (${byteRate(progress.bytes_per_second)})`)]];
 }
 
 const warnings = ({ error, progress }) => [
@@ -268,25 +260,6 @@ const warnings = ({ error, progress }) => [
       `Partition${all.length > 1 ? 's' : ''} ${firstOf(all.map(one => one.partition), 10)}: ${message}`), 3)),
   progress?.warnings?.map(text => note('warn', text)),
 ];
-
-function preview(stored, needle, share = 1) {
-  // A search for a date as a number must show its match.
-  const isStored = needle && stored?.schema && stored.text.includes(needle) && !stored.shown?.text.includes(needle);
-  const data = stored?.shown && !isStored ? { ...stored, is_cut: false, ...stored.shown } : stored;
-  if (!data?.size) return soft(data ? 'empty' : 'null');
-  if (data.format === 'base64') return [pill('hex'), ' ', hex(fromBase64(data.text))];
-  // An estimate of the characters that fit before a match.
-  const visible = Math.max(24, (innerWidth - 850) / 8) * share;
-  const type = data.format === 'json' && (data.encoding ? 'MessagePack' : data.schema?.type);
-  const plain = data.format === 'json' || /^\s*(\{\s*"|\[\s*["{[])/.test(data.text) ? readable(data.text) : data.text;
-  // A search for an escape must show its match.
-  const text = needle && data.text.includes(needle) && !plain.includes(needle) ? data.text : plain;
-  const at = needle ? text.indexOf(needle) : -1;
-  const start = at > visible ? Math.min(at - visible / 2, text.length - visible) : 0;
-  return [type && [pill(type, 'accent'), ' '], start > 0 && '…',
-    at < 0 ? text : [text.slice(start, at), h('mark', needle), text.slice(at + needle.length)],
-    data.is_cut && '…'];
-}
 
 /** The searched and the chosen columns, each as [title, data of a record]. A missing field is undefined. */
 function dataColumns(view, records, chosen, needle) {

@@ -9,7 +9,7 @@ import { LIST_QUERY, PAGE_SIZE, offsetOf, pagedTable } from '../ui/lists.js';
 import {
   code, copyButton, facts, figures, heading, hint, jsonCode, link, options, pill, section, soft, toolbar,
 } from '../ui/widgets.js';
-import { REGISTRY, deleteSchema, register, setCompatibility } from '../actions/schemas.js';
+import { REGISTRY, deleteSchema, ownConfigOf, register, setCompatibility } from '../actions/schemas.js';
 
 const versionOf = (subject, version) => get(REGISTRY + url`/subjects/${subject}/versions/${version}`);
 // Each dialog needs its own editor.
@@ -52,22 +52,24 @@ function differences(before, after) {
 export function subjectPage(view, subject) {
   const load = () => Promise.all([
     get(REGISTRY + url`/subjects/${subject}/versions`), get(REGISTRY + url`/config/${subject}?defaultToGlobal=true`),
-    versionOf(subject, view.query.version ?? 'latest'), view.query.compare && versionOf(subject, view.query.compare),
+    ownConfigOf(subject), versionOf(subject, 'latest'),
+    ...[view.query.version, view.query.compare].map(version => version && versionOf(subject, version)),
   ]);
   const select = (label, name, value, choices) => h('select', { 'aria-label': label, value,
     'data-key': `${name} ${choices.length}`, onchange: ({ target }) => view.set({ [name]: target.value }) },
   options(choices));
   return [
-    heading(subject, link('#/schemas', 'Schemas'), actionButton('Delete subject', deleteSchema(subject))),
-    view.panel(load, ([versions, { compatibilityLevel }, shown, other]) => [
+    heading(subject, link('#/schemas', 'Schemas')),
+    view.panel(load, ([versions, { compatibilityLevel }, own, latest, shown = latest, other]) => [
       figures(['Type', shown.schemaType ?? 'AVRO'], ['Version', shown.version, `latest is ${versions.at(-1)}`],
-        ['Schema id', shown.id], ['Compatibility', compatibilityLevel.replace('_', ' ')]),
+        ['Schema id', shown.id], ['Compatibility', compatibilityLevel.replace('_', ' '), !own && 'default']),
       toolbar(select('Version', 'version', shown.version, versions.map(number => [number, `Version ${number}`])),
         select('Compare with', 'compare', other?.version,
           [['', 'No comparison'], ...versions.map(number => [number, `Compare with version ${number}`])]),
         registerButton('New version', shown),
-        actionButton('Set compatibility', setCompatibility(subject, compatibilityLevel)),
-        versions.length > 1 && actionButton('Delete version', deleteSchema(subject, shown.version))),
+        actionButton('Set compatibility', setCompatibility(subject, compatibilityLevel, !!own)),
+        versions.length > 1 && actionButton('Delete version', deleteSchema(subject, shown.id, shown.version)),
+        actionButton('Delete subject', deleteSchema(subject, latest.id))),
       section([other ? 'Differences' : 'Schema', copyButton('Copy schema', () => shown.schema)],
         other ? differences(...[other, shown].sort((a, b) => a.version - b.version)) : jsonCode(shown.schema)),
       shown.references?.length > 0

@@ -32,6 +32,7 @@ function change(topic, configsOf) {
     data: pairs(values).map(([name, value]) => ({ name, value, operation: value === null ? 'DELETE' : 'SET' })),
   });
   return {
+    topic,
     request: (/** @type {Configs} */ values) => ['POST', path, body(values)],
     command: (/** @type {Configs} */ values) => ['topics', 'alter', topic, ...pairs(values)
       .map(([name, value]) => value === null ? ['--delete-config', name] : ['--config', `${name}=${value}`])],

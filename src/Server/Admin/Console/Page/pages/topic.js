@@ -4,10 +4,9 @@ import { allows, get, session, url } from '../lib/api.js';
 import { byteRate, bytes, exact, plural, rate } from '../lib/format.js';
 import { setTopicName } from '../lib/sentences.js';
 import { seriesSection } from '../ui/charts.js';
-import { actionButton, changeButton, requiring } from '../ui/dialogs.js';
+import { actionButton, changeButton, requiring, seenTopics } from '../ui/dialogs.js';
 import { incomplete } from '../ui/lists.js';
 import { figures, heading, hint, link, note, pill, toolbar } from '../ui/widgets.js';
-import { produce } from '../actions/produce.js';
 import { deleteTopic, emptyTopic, growTopic } from '../actions/topics.js';
 import { configsTab } from './configs.js';
 import { groupList } from './groups.js';
@@ -17,6 +16,8 @@ import { copyState, recordCount, topicSize, topicState } from './topics.js';
 
 // Keeps the figures on screen while another tab of the same topic loads.
 let lastPage = null;
+
+const produce = async name => (await import('../actions/produce.js')).produce(name);
 
 function validationText({ mode, keys, values }) {
   const sides = [keys && 'key', values && 'value'].filter(Boolean).join(' or ');
@@ -61,6 +62,7 @@ const buttons = (name, topic) => [
 
 function head(view, name, tabs) {
   const row = h('div.row'), render = page => {
+    seenTopics.set(name, page.items[0]);
     view.isReadOnly = page.items[0]?.is_internal || !!page.items[0]?.read_only;
     fill(row, page.items.length > 0 && buttons(name, page.items[0]));
     tabs.hidden = !page.items.length;

@@ -9,6 +9,9 @@ import { button, code, note, toast } from './widgets.js';
 // The end of a 409 with which a node rejects a harmful change.
 const USE_FORCE = / ?Use force=true.*$/;
 
+/** The row of each topic that a page has last shown, by its name. */
+export const seenTopics = new Map();
+
 const quote = text => /^[\w.:@%=,/-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
 const shell = words => code(words.flat(2).filter(word => word !== undefined).map(String).map(quote).join(' '));
 
@@ -26,7 +29,7 @@ export function openDialog(title, style, ...content) {
   document.body.append(dialog);
   if (style.endsWith('beside')) dialog.show();
   else dialog.showModal();
-  dialog.querySelector(':is(input, textarea, select):enabled')?.focus();
+  [...dialog.querySelectorAll(':is(input, textarea, select):enabled')].find(one => one.checkVisibility())?.focus();
   return Object.assign(dialog, { signal: lifetime.signal });
 }
 
@@ -77,11 +80,14 @@ function commands(action, values, force) {
 }
 
 /** Opens the form of an action, which has a `title`, an `about` text, `fields`, and:
- *  - request(values): [method, path, body], or run(values, signal, show) for more than one request
+ *  - request(values, checked): [method, path, body], or run(values, signal, show, send) for more than one request.
+ *    `checked` is the result of the dry run, so that the change can name what the user has seen.
+ *  - topic: the name of the topic that it changes. The node refuses if that is no longer the one that the page showed.
  *  - preview(result, values): describes a dry run, which must succeed first; check(values) replaces the dry run,
  *    and its error can have `details` to show; checkButton: the text of a button for which the dry run waits
- *  - confirm: a name to type; command(values): the arguments of the tool; done(result, values): the final message
- *  - oninput(event): runs after each edit of a field.
+ *  - confirm: a name to type; command(values): the arguments of the tool
+ *  - complete(values, signal): looks up more values before the change; done(result, values, checked): the final message
+ *  - inDoubt(error, values): the message for a change that may have been made; oninput(event): runs after each edit.
  *  The node's warnings are shown with the preview, or else with the final message. If it rejects the change for its
  *  harm, the form offers to force it. If the state has changed since the dry run, the form shows a new preview. */
 export function openAction(action) {
@@ -94,9 +100,10 @@ export function openAction(action) {
   const again = button('Check again', check, 'small');
   const force = h('input', { type: 'checkbox', name: 'consent', oninput: () => invalidate(0) });
   const consent = h('label.check', { hidden: true }, force, 'I accept this. Do it anyway.');
+  const topicId = seenTopics.get(action.topic)?.topic_id;
   const send = ([method, path, body], query, state) =>
-    change(method, withQuery(path, { ...query, force: force.checked }), body, undefined, state);
-  let revision = 0, timer, isChecked = false, isRunning = false, seen = [], seenState = null;
+    change(method, withQuery(path, { ...query, topic_id: topicId, force: force.checked }), body, undefined, state);
+  let revision = 0, timer, checked, isChecked = false, isRunning = false, seen = [], seenState = null;
   const enable = () => {
     submit.disabled = isRunning || (!!preview && !isChecked) || typed.read().typed !== confirm;
   };
@@ -112,7 +119,7 @@ export function openAction(action) {
     const current = revision;
     if (fields.element.querySelector(':invalid')) return show();
     if (action.checkButton && !click) return show(button(action.checkButton, check, 'small'));
-    if (click && preview) show(note('', 'Checking…'));
+    if (preview && (click || !status.hasChildNodes())) show(note('', 'Checking…'));
     try {
       const values = await fields.resolve(), request = action.request?.(values);
       if (request) fill(equivalent, commands(action, values, force.checked));
@@ -121,6 +128,7 @@ export function openAction(action) {
       const description = await preview?.(result, values);
       if (current !== revision) return;
       seen = warnings;
+      checked = result;
       seenState = state;
       show(warnings.map(text => note('warn', text)), description);
       isChecked = true;
@@ -153,6 +161,19 @@ export function openAction(action) {
     invalidate(0);
   }
 
+  function fail(error, values) {
+    if (error.isInDoubt) changed();
+    if (!dialog.isConnected) {
+      if (error.name !== 'AbortError') toast(`${action.title}${error.isInDoubt ? '' : ' failed'}: ${error.message}`);
+    } else if (error.status === 412) {
+      previewAgain(error);
+    } else if (error.isInDoubt) {
+      show(h('div.note.warn', { role: 'alert' }, action.inDoubt?.(error, values) ?? error.message));
+    } else {
+      show(note('bad', explain(error), preview && [' ', again]));
+    }
+  }
+
   async function onsubmit(event) {
     event.preventDefault();
     clearTimeout(timer);
@@ -160,17 +181,17 @@ export function openAction(action) {
     fill(outdated);
     isRunning = true;
     enable();
+    const values = {};
     try {
-      const values = await fields.resolve();
+      Object.assign(values, await fields.resolve());
+      Object.assign(values, await action.complete?.(values, dialog.signal));
       const { result, warnings = [] } = action.run
-        ? { result: await action.run(values, dialog.signal, show) }
-        : await send(action.request(values), {}, seenState);
-      changed(action.done(result, values), seen.length ? [] : warnings);
+        ? { result: await action.run(values, dialog.signal, show, send) }
+        : await send(action.request(values, checked), {}, seenState);
+      changed(action.done(result, values, checked), seen.length ? [] : warnings);
       dialog.close();
     } catch (error) {
-      if (dialog.isConnected && error.status === 412) previewAgain(error);
-      else if (dialog.isConnected) show(note('bad', explain(error)));
-      else if (error.name !== 'AbortError') toast(`${action.title} failed: ${error.message}`);
+      fail(error, values);
     }
     isRunning = false;
     enable();

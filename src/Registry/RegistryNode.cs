@@ -178,7 +178,7 @@ public sealed class RegistryNode(
             byte[] prefix = SchemaCodec.PrefixOf(schema, version.Id, choice.Message);
             return new EncodedRecord(
                 version.Id, version.Content.Type, version.Subject, version.Version,
-                SchemaCodec.Encode(schema, json, prefix, choice.IdHeader, choice.IsKey, limit));
+                SchemaCodec.Encode(schema, json, prefix, choice.IdHeader, choice.IsKey, limit, checksUnits: true));
         });
         work.Keep(Attempt.CopiesOfRecords * (long)record.Bytes.Length);
         return record;

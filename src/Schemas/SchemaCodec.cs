@@ -53,7 +53,7 @@ internal static class SchemaCodec
     /// caller must not send the data in another form instead.</exception>
     public static byte[] Encode(
         ParsedSchema schema, ReadOnlyMemory<byte> json, ReadOnlySpan<byte> model, ReadOnlySpan<byte> header, bool isKey,
-        WorkLimit? limit = null)
+        WorkLimit? limit = null, bool checksUnits = false)
     {
         if (schema.RefusalToWrite is { } refusal)
         {
@@ -62,7 +62,7 @@ internal static class SchemaCodec
 
         ArrayBufferWriter<byte> output = new();
         output.Write(model[..PayloadStart(schema, model, header, out int[] path)]);
-        schema.Encode(json, path, output, limit, omitsDefaults: isKey);
+        schema.Encode(json, path, output, limit, omitsDefaults: isKey, checksUnits);
         return output.WrittenSpan.ToArray();
     }
 

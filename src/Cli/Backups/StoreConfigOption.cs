@@ -26,7 +26,7 @@ internal sealed class StoreConfigOption
 
         try
         {
-            string text = TextFile.Decode(File.ReadAllBytes(file.FullName));
+            string text = TextFile.DecodeProperties(File.ReadAllBytes(file.FullName));
             PluginKeys keys = new(PropertyText.Parse(PropertyWarnings.Check(file.ToString(), text, context.Warn)));
             return PluginLayout.Of(keys, new DiskStorage());
         }

@@ -9,7 +9,7 @@ internal static class TextDump
     public static bool Write(string path, DumpOutput output)
     {
         string name = Path.GetFileName(path);
-        string text = TextFile.Read(path);
+        string text = TextFile.ReadProperties(path);
         if (text.TrimStart().StartsWith('{'))
         {
             return WriteJson(text, output);

@@ -85,7 +85,7 @@ internal static class OffsetFile
     /// <summary>Splits a row as in RFC 4180, and drops empty cells at its end.</summary>
     private static List<string> Split(string line, char separator)
     {
-        List<string> cells = (CsvRow.Split(line, separator) ?? [line]).ConvertAll(cell => cell.Trim());
+        List<string> cells = [.. (CsvRow.Split(line, separator) ?? [line]).Select(CsvRow.Unpad)];
         return cells[..(cells.FindLastIndex(one => one.Length > 0) + 1)];
     }
 

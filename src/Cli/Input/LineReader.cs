@@ -1,4 +1,5 @@
 using System.Text;
+using KRaftSharp.Protocol.Primitives;
 
 namespace KRaftSharp.Cli.Input;
 
@@ -10,18 +11,14 @@ namespace KRaftSharp.Cli.Input;
 /// <param name="limitReason">The origin of the limit, for the error message.</param>
 internal sealed class LineReader(Stream source, int maxBytes, string limitReason)
 {
-    private Stream _source = source;
+    private Stream _source = new InterruptibleStream(source);
     private byte[] _buffer = new byte[256 * 1024];
     private int _from;
     private int _to;
     private byte _lineEnd = (byte)'\n';
     private bool _ended;
-    private bool _isAfterCr;
     private bool _hasMark;
     private bool _isLittleEndian;
-
-    /// <summary>True if a CR alone ends a line in any input.</summary>
-    public bool EndsAtEveryCr { get; init; }
 
     /// <summary>The number of the line that was read last, from 1.</summary>
     public long Number { get; private set; }
@@ -39,17 +36,9 @@ internal sealed class LineReader(Stream source, int maxBytes, string limitReason
         int searched = 0;
         while (true)
         {
-            if (_isAfterCr && _from < _to)
-            {
-                _from += _buffer[_from] == '\n' ? 1 : 0;
-                _isAfterCr = false;
-            }
-
-            int end = _buffer.AsSpan(_from + searched, _to - _from - searched)
-                .IndexOfAny(_lineEnd, EndsAtEveryCr ? (byte)'\r' : _lineEnd);
+            int end = _buffer.AsSpan(_from + searched, _to - _from - searched).IndexOf(_lineEnd);
             if (end >= 0)
             {
-                _isAfterCr = EndsAtEveryCr && _buffer[_from + searched + end] == '\r';
                 return Take(searched + end, endBytes: 1);
             }
 
@@ -70,7 +59,7 @@ internal sealed class LineReader(Stream source, int maxBytes, string limitReason
             else
             {
                 MakeRoom();
-                await FillAsync(cancellation);
+                await FillAsync(_buffer.AsMemory(_to), cancellation);
             }
         }
     }
@@ -87,7 +76,7 @@ internal sealed class LineReader(Stream source, int maxBytes, string limitReason
         }
 
         line = line.Span.EndsWith((byte)'\r') ? line[..^1] : line;
-        line = _hasMark && line.Span.StartsWith(Encoding.UTF8.Preamble) ? line[Encoding.UTF8.Preamble.Length..] : line;
+        line = _hasMark ? line[ByteOrderMark.LengthIn(line.Span)..] : line;
         return line.Length <= maxBytes
             ? line
             : throw new InvalidDataException($"line {Number} is longer than {maxBytes} bytes: {limitReason}");
@@ -98,7 +87,7 @@ internal sealed class LineReader(Stream source, int maxBytes, string limitReason
     {
         while (!_ended && _buffer.AsSpan(0, _to) is [] or [0xEF or 0xFE or 0xFF] or [0xEF, 0xBB])
         {
-            await ReceiveAsync(_buffer.AsMemory(_to, 1), cancellation);
+            await FillAsync(_buffer.AsMemory(_to, 1), cancellation);
         }
 
         if (_buffer.AsSpan(0, _to) is [0xFF, 0xFE] or [0xFE, 0xFF])
@@ -113,25 +102,20 @@ internal sealed class LineReader(Stream source, int maxBytes, string limitReason
         }
     }
 
-    private async ValueTask FillAsync(CancellationToken cancellation)
+    private async ValueTask FillAsync(Memory<byte> room, CancellationToken cancellation)
     {
         try
         {
-            await ReceiveAsync(_buffer.AsMemory(_to), cancellation);
+            int read = await _source.ReadAsync(room, cancellation);
+            _to += read;
+            _ended = read == 0;
         }
         catch (DecoderFallbackException error)
         {
             throw new InvalidDataException(
-                $"line {Number + 1} or a later one is not valid UTF-16", error);
+                $"line {Number + 1} or a later one is not valid {(_hasMark ? "UTF-16" : "in the given encoding")}",
+                error);
         }
-    }
-
-    // A read from a terminal or a pipe does not end when it is cancelled, so only the wait for it is cancelled.
-    private async Task ReceiveAsync(Memory<byte> room, CancellationToken cancellation)
-    {
-        int read = await Task.Run(() => _source.ReadAsync(room, cancellation).AsTask(), cancellation)
-            .WaitAsync(cancellation);
-        (_to, _ended) = (_to + read, read == 0);
     }
 
     private void MakeRoom()

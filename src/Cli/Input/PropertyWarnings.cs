@@ -8,7 +8,8 @@ namespace KRaftSharp.Cli.Input;
 internal static partial class PropertyWarnings
 {
     /// <summary>Returns the text of a file, after the warnings of <see cref="Check"/>.</summary>
-    public static string Read(string path, Action<string> warn) => Check(path, TextFile.Read(path), warn);
+    public static string Read(string path, Action<string> warn) =>
+        Check(path, TextFile.ReadProperties(path), warn);
 
     /// <summary>Warns of each such line, without its value, which can be a secret. Returns the text.</summary>
     public static string Check(string path, string text, Action<string> warn)

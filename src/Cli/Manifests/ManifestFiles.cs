@@ -85,6 +85,6 @@ internal static class ManifestFiles
             }
         }
 
-        return TextFile.Decode(bytes.ToArray());
+        return TextFile.Decode(bytes.ToArray(), "the standard input");
     }
 }

@@ -1,7 +1,7 @@
 using System.CommandLine;
 using System.Text;
 using KRaftSharp.Cli.Output;
-using KRaftSharp.Cli.Records.Produce;
+using KRaftSharp.Cli.Records.Produce.Target;
 using KRaftSharp.Cli.Records.Schemas;
 using KRaftSharp.Cli.Subjects;
 using KRaftSharp.Cli.Topics;

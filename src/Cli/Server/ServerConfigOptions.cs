@@ -91,7 +91,7 @@ internal sealed class ServerConfigOptions
     {
         try
         {
-            string text = TextFile.Decode(_sources.ReadBytes(file.FullName));
+            string text = TextFile.DecodeProperties(_sources.ReadBytes(file.FullName));
             PropertyWarnings.CheckRepeats(file.ToString(), namesRepeats ? text : "", warn);
             return PropertyText.Parse(PropertyWarnings.Check(file.ToString(), text, warn));
         }

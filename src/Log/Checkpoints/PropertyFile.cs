@@ -1,5 +1,5 @@
-using System.Text;
 using KRaftSharp.Log.Storage;
+using KRaftSharp.Protocol.Primitives;
 using KRaftSharp.Protocol.Properties;
 
 namespace KRaftSharp.Log.Checkpoints;
@@ -12,7 +12,7 @@ internal static class PropertyFile
     {
         try
         {
-            return PropertyText.Parse(Encoding.UTF8.GetString(storage.ReadAllBytes(path)).TrimStart('\uFEFF'))
+            return PropertyText.Parse(ByteOrderMark.Decode(storage.ReadAllBytes(path)))
                 .ToDictionary(static pair => pair.Key, static pair => pair.Value.Trim());
         }
         catch (FormatException)

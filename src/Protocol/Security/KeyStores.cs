@@ -2,6 +2,7 @@ using System.Formats.Asn1;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
+using KRaftSharp.Protocol.Primitives;
 
 namespace KRaftSharp.Protocol.Security;
 
@@ -88,7 +89,7 @@ public static class KeyStores
     }
 
     /// <summary>Reads a small text file, without a byte order mark and surrounding blanks.</summary>
-    public static string ReadText(string path) => Encoding.UTF8.GetString(ReadFile(path)).TrimStart('\uFEFF').Trim();
+    public static string ReadText(string path) => ByteOrderMark.Decode(ReadFile(path)).Trim();
 
     /// <summary>Reads a small text file, or all files of a folder.</summary>
     public static string ReadFileOrFolder(string path) => string.Join(

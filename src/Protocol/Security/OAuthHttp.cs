@@ -1,8 +1,8 @@
 using System.Globalization;
 using System.Net.Security;
 using System.Security.Authentication;
-using System.Text;
 using KRaftSharp.Protocol.Connections;
+using KRaftSharp.Protocol.Primitives;
 
 namespace KRaftSharp.Protocol.Security;
 
@@ -55,7 +55,7 @@ public sealed class OAuthHttp
             using HttpResponseMessage response = await http.SendAsync(request);
 
             // JSON is always UTF-8, and some servers name a character set that .NET does not know.
-            string body = Encoding.UTF8.GetString(await response.Content.ReadAsByteArrayAsync()).TrimStart('\uFEFF');
+            string body = ByteOrderMark.Decode(await response.Content.ReadAsByteArrayAsync());
             if (response.IsSuccessStatusCode)
             {
                 return (body, null);

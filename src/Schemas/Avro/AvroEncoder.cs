@@ -11,7 +11,8 @@ namespace KRaftSharp.Schemas.Avro;
 /// <remarks>A union is its plain value, or names the branch as in <c>{"int":1}</c>. Bytes are a string of code points
 /// up to 255, and decimals are numbers. A date or time is its number, or a text of <see cref="AvroTime"/>. The methods
 /// return the reason if a value does not match, otherwise null.</remarks>
-internal sealed class AvroEncoder(WorkLimit limit)
+/// <param name="checksUnits">True to refuse a timestamp with a <see cref="AvroTime.Mistake"/>.</param>
+internal sealed class AvroEncoder(WorkLimit limit, bool checksUnits)
 {
     private const int MaxLongDigits = 19;
     private const int StepsPerTrial = 4;
@@ -74,8 +75,7 @@ internal sealed class AvroEncoder(WorkLimit limit)
                 return null;
             case (AvroKind.Int or AvroKind.Long, JsonValueKind.Number)
                 when IntegerOf(value) is { } integer && type.Holds(integer):
-                WriteZigZag(_output, integer);
-                return null;
+                return WriteInteger(type, integer);
             case (AvroKind.Int or AvroKind.Long, JsonValueKind.String)
                 when !_isDefault && AvroTime.Of(type) is { } time:
                 _hasMetDateText = true;
@@ -102,6 +102,18 @@ internal sealed class AvroEncoder(WorkLimit limit)
             default:
                 return Mismatch(type, value);
         }
+    }
+
+    private string? WriteInteger(AvroType type, long integer)
+    {
+        if (checksUnits && !_isDefault && type.Logical is not null
+            && AvroTime.Of(type)?.Mistake(integer) is { } mistake)
+        {
+            return $"{integer} {mistake}";
+        }
+
+        WriteZigZag(_output, integer);
+        return null;
     }
 
     private void WriteSized(ReadOnlySpan<byte> bytes)
@@ -150,7 +162,8 @@ internal sealed class AvroEncoder(WorkLimit limit)
             if (bytes is null)
             {
                 return $"{value.Describe()} is not a JSON number that fits a decimal with precision "
-                    + $"{number.Precision} and scale {number.Scale}";
+                    + $"{number.Precision} and scale {number.Scale}"
+                    + (text is null ? "" : "; write it without quotes");
             }
         }
         else
@@ -291,6 +304,12 @@ internal sealed class AvroEncoder(WorkLimit limit)
         }
 
         int[] candidates = type.Branches.For(value);
+        if (value.ValueKind == JsonValueKind.String && candidates.Length == 0
+            && type.Children.FirstOrDefault(branch => AvroDecimal.Of(branch) is not null) is { } number)
+        {
+            return Write(number, value);
+        }
+
         if (value.ValueKind == JsonValueKind.Number && candidates.Length > 1)
         {
             limit.Step(StepsPerNumber);

@@ -10,7 +10,10 @@ internal sealed partial record AvroTime(bool HasDate, bool HasTime, bool HasZone
 {
     private const string DateLayout = "yyyy-MM-dd";
     private const int SecondsPerDay = 86_400;
+    private const long FirstLikelySecond = 978_307_200;
+    private const long LastLikelySecond = 4_102_444_800;
 
+    private static readonly string[] UnitNames = ["seconds", "milliseconds", "microseconds", "nanoseconds"];
     private static readonly int EpochDay = DateOnly.FromDateTime(DateTime.UnixEpoch).DayNumber;
 
     private static readonly Dictionary<(string, AvroKind), AvroTime> Known = new()
@@ -67,6 +70,22 @@ internal sealed partial record AvroTime(bool HasDate, bool HasTime, bool HasZone
             (false, _) => time,
             _ => $"{date}T{time}{(HasZone ? "Z" : "")}",
         };
+    }
+
+    /// <summary>Returns a clause if a timestamp is in the first 48 days of 1970, and would be between 2001 and 2100 in
+    /// a coarser unit. Whoever means such a time can write it as text.</summary>
+    public string? Mistake(long number)
+    {
+        for (int digits = 0; HasDate && digits < Digits; digits += 3)
+        {
+            if (number / (long)Math.Pow(10, digits) is >= FirstLikelySecond and < LastLikelySecond)
+            {
+                return $"looks like Unix {UnitNames[digits / 3]}, but its field has {UnitNames[Digits / 3]}; convert "
+                    + $"it, or write the time as text, as in {Example}";
+            }
+        }
+
+        return null;
     }
 
     /// <summary>True if the text has more digits after the seconds than this type holds.</summary>

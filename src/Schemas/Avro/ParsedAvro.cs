@@ -20,6 +20,8 @@ internal sealed class ParsedAvro : ParsedSchema
         _payload = new AvroPayload(_root, parser.HasLogicalTypes);
     }
 
+    public AvroType Root => _root;
+
     public override string? Name => _root.Name?.Full;
 
     public override IEnumerable<string> TopLevelFields => _root.Fields.Keys;
@@ -52,5 +54,5 @@ internal sealed class ParsedAvro : ParsedSchema
 
     protected override void WritePayload(
         JsonElement value, MessageForm form, IBufferWriter<byte> output, WorkLimit limit) =>
-        output.Write(new AvroEncoder(limit).Encode(_root, value));
+        output.Write(new AvroEncoder(limit, form.ChecksUnits).Encode(_root, value));
 }

@@ -71,16 +71,18 @@ internal abstract class ParsedSchema
     /// payload.</summary>
     /// <param name="limit">Default: in proportion to the text.</param>
     /// <param name="omitsDefaults">True to leave out the default values that Protobuf's libraries leave out.</param>
+    /// <param name="checksUnits">True to refuse a number for an Avro timestamp that seems to be in another unit.
+    /// </param>
     public void Encode(
         ReadOnlyMemory<byte> json, int[] messagePath, IBufferWriter<byte> output, WorkLimit? limit = null,
-        bool omitsDefaults = false)
+        bool omitsDefaults = false, bool checksUnits = false)
     {
         limit ??= new WorkLimit(WorkLimit.OperationSteps + WorkLimit.StepsFor(json.Length));
         long held = limit.HeldBytes;
         limit.Scan(json.Length);
         limit.Hold(json.Length + (IndexBytesPerToken * JsonInput.MaxTokens(json.Span)));
         using JsonDocument document = JsonInput.Open(json);
-        WritePayload(document.RootElement, new(messagePath, !omitsDefaults), output, limit);
+        WritePayload(document.RootElement, new(messagePath, !omitsDefaults, ChecksUnits: checksUnits), output, limit);
         limit.ReleaseTo(held);
     }
 
@@ -95,7 +97,9 @@ internal abstract class ParsedSchema
 /// <param name="Path">The indexes of a Protobuf message in its file.</param>
 /// <param name="HasDefaults">True if the result spells out default values.</param>
 /// <param name="HasDates">True if the JSON has dates and times as text.</param>
-internal readonly record struct MessageForm(int[] Path, bool HasDefaults, bool HasDates = false);
+/// <param name="ChecksUnits">True to refuse a timestamp that seems to be in another unit than that of its type.</param>
+internal readonly record struct MessageForm(
+    int[] Path, bool HasDefaults, bool HasDates = false, bool ChecksUnits = false);
 
 /// <summary>The other forms in which a client can ask for a schema.</summary>
 internal enum SchemaFormat

@@ -33,6 +33,8 @@ internal sealed class ParsedJsonSchema : ParsedSchema
         }
     }
 
+    public JsonShape Root => _root;
+
     public override IEnumerable<string> Caveats =>
         _patterns.Select(pattern => pattern.Caveat).Append(_payload.StrictError).OfType<string>().Distinct();
 

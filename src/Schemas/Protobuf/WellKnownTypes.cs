@@ -57,7 +57,7 @@ internal static partial class WellKnownTypes
         _ => false,
     };
 
-    private static bool IsWrapper(ProtoBlock type) => type.FullName is Package + "DoubleValue" or Package + "FloatValue"
+    public static bool IsWrapper(ProtoBlock type) => type.FullName is Package + "DoubleValue" or Package + "FloatValue"
         or Package + "Int64Value" or Package + "UInt64Value" or Package + "Int32Value" or Package + "UInt32Value"
         or Package + "BoolValue" or Package + "StringValue" or Package + "BytesValue";
 

@@ -1,6 +1,6 @@
-using System.Text;
 using KRaftSharp.Log.Remote.Layout;
 using KRaftSharp.Log.Storage;
+using KRaftSharp.Protocol.Primitives;
 using KRaftSharp.Tiering.Keys;
 
 namespace KRaftSharp.Tiering.Stores;
@@ -61,7 +61,7 @@ internal static class PluginLayout
             try
             {
                 return keys.Text(key) is { } path
-                    ? Encoding.UTF8.GetString(files.ReadAllBytes(path)).TrimStart('\uFEFF')
+                    ? ByteOrderMark.Decode(files.ReadAllBytes(path))
                     : null;
             }
             catch (StorageException error)

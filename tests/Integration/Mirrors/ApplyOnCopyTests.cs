@@ -14,7 +14,7 @@ public sealed class ApplyOnCopyTests
         await using KafkaTestCluster here = await KafkaTestCluster.StartAsync();
         using MirrorTool mirror = new(here);
         await old.CreateTopicAsync("orders");
-        await RunAsync(old, "produce orders -f json", """{"value": "v", "timestamp": 1000}""");
+        await RunAsync(old, "produce orders -f json --timestamps keep", """{"value": "v", "timestamp": 1000}""");
         string file = (await RunAsync(old, "export --only topics")).Output;
 
         ToolRun created = await mirror.DoAsync($"create old --source {old.BootstrapServers}");

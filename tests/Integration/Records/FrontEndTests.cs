@@ -25,7 +25,7 @@ public sealed class FrontEndTests(RecordsNode node) : IAsyncLifetime
             await node.DoAsync("topics create old -c retention.ms=-1");
             await node.DoAsync("topics create compacted -c cleanup.policy=compact");
             await node.DoAsync("produce t -p 0", string.Join('\n', Enumerable.Range(0, 10)));
-            await node.DoAsync("produce old -f json", """{"value":"x","timestamp":1798860000}""");
+            await node.DoAsync("produce old -f json --timestamps keep", """{"value":"x","timestamp":1798860000}""");
             await node.DoAsync("groups reset-offsets billing t:0 --to-offset 4 --execute");
         }
     }

@@ -97,7 +97,7 @@ public sealed class SameBytesTests(RecordsNode node)
         await node.DoAsync($"produce {topic} --key 5000000000 --key-format long", "v");
 
         ToolRun unnamed = await node.RunAsync(delete);
-        await node.DoAsync($"produce {topic} --key 5000000000", "v");
+        await node.DoAsync($"produce {topic} --key 5000000000 --key-format string", "v");
         ToolRun text = await node.DoAsync(delete);
         await node.DoAsync($"{delete} --key-format long");
 

@@ -160,7 +160,7 @@ public sealed class SchemaRecordTests(RecordsNode node)
 
         await node.DoAsync("produce mixed -f avro", """{"id":1}""");
         Assert.Contains(
-            "subject 'mixed-value'", (await node.DoAsync("produce mixed --timeout-ms 30s", "plain")).Error);
+            "subject 'mixed-value'", (await node.DoAsync("produce mixed -f string --timeout-ms 30s", "plain")).Error);
         var posted = await node.SendAsync("POST ~/topics/mixed/records", """{"value":{"data":{"id":0}}}""");
         await node.DoAsync("produce mixed -f hex", "0000007fff02");
         await node.DoAsync("produce mixed -f avro", """{"id":2}""");
@@ -189,7 +189,8 @@ public sealed class SchemaRecordTests(RecordsNode node)
         string line = (await node.DoAsync("consume unreached --from-beginning -n 1 --decode -f json")).Output;
 
         // The admin endpoint has no registry at this path.
-        ToolRun run = await node.DoAsync($"produce {target} -f json --registry {node.AdminAddress}none", line);
+        ToolRun run = await node.DoAsync(
+            $"produce {target} -f json --value-format string --registry {node.AdminAddress}none", line);
 
         Assert.Contains("warning: decoded values are sent as plain JSON", run.Error);
         Assert.Equal("""{"id":1}""", Encoding.UTF8.GetString((await node.StoredAsync(target))[^1].Value!));

@@ -135,7 +135,7 @@ public sealed class ValidatedRecordTests(RecordsNode node)
         string file = Path.Combine(Path.GetTempPath(), Guid.NewGuid() + extension);
         await File.WriteAllTextAsync(file, Valid + "\r\n\r\n\r\n");
 
-        ToolRun run = await node.DoAsync($"produce {topic} --file {file}");
+        ToolRun run = await node.DoAsync($"produce {topic} -f string --file {file}");
         File.Delete(file);
 
         Assert.Equal(stored, (await node.StoredAsync(topic)).Length);
@@ -203,14 +203,14 @@ public sealed class ValidatedRecordTests(RecordsNode node)
     }
 
     [Fact]
-    public async Task Produce_WhileTheRegistryIsSilent_SendsWithoutItsAnswer()
+    public async Task Produce_WithAFormatWhileTheRegistryIsSilent_SendsWithoutItsAnswer()
     {
         await node.DoAsync("topics create unanswered");
         using TcpListener registry = new(IPAddress.Loopback, 0);
         registry.Start();
 
-        Task<ToolRun> run =
-            node.RunAsync($"produce unanswered --registry http://{registry.LocalEndpoint} --timeout-ms 10m", "x");
+        Task<ToolRun> run = node.RunAsync(
+            $"produce unanswered -f string --registry http://{registry.LocalEndpoint} --timeout-ms 10m", "x");
         ToolRun read = await node.DoAsync("consume unanswered --from-beginning -n 1");
         registry.Stop();
 

@@ -52,7 +52,7 @@ public sealed class ValidationGuardTests(RecordsNode node) : IDisposable
     {
         await node.RegisterAsync("causes-value", SchemaType.Json, "{'additionalProperties':false}");
         IEnumerable<string> others = Enumerable.Range(1, 12).Select(number => $$"""{"p{{number}}":1}""");
-        await node.DoAsync("produce causes -q", string.Join('\n', ["{", "{ ", .. others, """{"p1":2}"""]));
+        await node.DoAsync("produce causes -q -f string", string.Join('\n', ["{", "{ ", .. others, """{"p1":2}"""]));
 
         string told = (await node.DoAsync($"topics alter causes -c {Payload}")).Error;
 

@@ -140,7 +140,7 @@ public sealed class WrittenFormTests(RecordsNode node)
         await node.DoAsync("topics create unused -p 50");
 
         ToolRun asked = await node.DoAsync($"partitions for-key unused {One} --timeout-ms 30s");
-        await node.DoAsync($"produce unused --key {One}", "v");
+        await node.DoAsync($"produce unused --key {One} --key-format string", "v");
 
         Assert.Equal($"{Murmur2.PartitionOf((await node.StoredAsync("unused"))[0].Key, 50)}", asked.Rows[^2][1]);
         Assert.Equal("", asked.Error);
@@ -164,15 +164,15 @@ public sealed class WrittenFormTests(RecordsNode node)
     }
 
     [Fact]
-    public async Task Key_AsTextForATopicOfNumbers_IsWarnedOf()
+    public async Task Key_AsTextForATopicOfNumbers_IsRefused()
     {
         await node.DoAsync("produce by-long -k = --key-format long", "42=a\n50000000=b");
 
         ToolRun fitting = await node.DoAsync("partitions for-key by-long 42 --key-format long --timeout-ms 30s");
         ToolRun asked = await node.DoAsync("partitions for-key by-long 42 --timeout-ms 30s");
-        ToolRun sent = await node.DoAsync($"produce by-long --key 42{Patient}", "c");
+        ToolRun sent = await node.RunAsync($"produce by-long --key 42{Patient}", "c");
 
-        Assert.Equal("", fitting.Error);
+        Assert.Equal(("", 1), (fitting.Error, sent.Code));
         Assert.All([asked, sent], run => Assert.Contains("The key is text, but each of the 2 newest keys", run.Error));
     }
 
@@ -222,8 +222,8 @@ public sealed class WrittenFormTests(RecordsNode node)
     [InlineData("--key-field a.b", """{"a":1}""", 2, "line 1: the field 'a.b' is missing")]
     [InlineData("--key-field a", "text", 2, "line 1: invalid JSON")]
     [InlineData("--key-field a -f json", One, 2, "cannot be used with --format json")]
-    [InlineData("--key $.id", One, 0, "--key-field takes the key")]
-    [InlineData("-k :", One + ":v", 0, "so the key is '{\"id\"'; choose another separator")]
+    [InlineData("--key $.id", One, 2, "--key-field takes the key")]
+    [InlineData("-k :", One + ":v", 1, "so the key would be '{\"id\"'")]
     [InlineData("a.json b.json", "", 2, "--whole --file FILE")]
     public async Task Input_WithAUsualMistake_GetsAHint(string options, string input, int code, string hint)
     {

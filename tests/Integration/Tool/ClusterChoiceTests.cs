@@ -110,7 +110,7 @@ public sealed class ClusterChoiceTests(TwoClusters two) : IClassFixture<TwoClust
         string servers = two.Second.BootstrapServers;
         await RegisterAsync(two.Second, "typed-value");
         await ToolCluster.RunLineAsync("produce typed -f avro", servers, """{"item":"tea"}""");
-        await ToolCluster.RunLineAsync("produce typed", servers, "plain");
+        await ToolCluster.RunLineAsync("produce typed -f string", servers, "plain");
 
         Assert.Equal(
             "{\"item\":\"tea\"}\nplain\n", (await ToolCluster.RunLineAsync(Read, servers, onTerminal: true)).Output);

@@ -82,14 +82,14 @@ public sealed class DailyWorkTests(ToolCluster cluster)
     [InlineData("old-kept", "retention.ms=-1", 0)]
     [InlineData("old-compacted", "cleanup.policy=compact", 0)]
     [InlineData("old-stamped", "message.timestamp.type=LogAppendTime", 0)]
-    public async Task Produce_TimestampsInSeconds_WarnsOnceIfTheyExpire(string topic, string config, int warnings)
+    public async Task Produce_TimestampsInSeconds_AreRefusedIfTheyExpire(string topic, string config, int code)
     {
         const string Line = """{"key": "k", "value": 1, "timestamp": 1790000000}""";
         await RunAsync($"topics create {topic} -c {config}");
 
         ToolRun run = await RunAsync($"produce {topic} -q -f json --timeout-ms 1m", $"{Line}\n{Line}");
 
-        Assert.Equal((0, warnings), (run.Code, run.Error.Split("1970-01-21").Length - 1));
+        Assert.Equal((code, code), (run.Code, run.Error.Split("1970-01-21").Length - 1));
     }
 
     [Fact]
@@ -160,8 +160,11 @@ public sealed class DailyWorkTests(ToolCluster cluster)
             "topic 'greetngs' does not exist (UNKNOWN_TOPIC_OR_PARTITION)\n  hint: did you mean 'greetings'?",
             (await RunAsync("topics delete greetngs")).Error);
         Assert.Contains(
-            "created topic greetngs; did you mean 'greetings'?\n1 record (2 B) in ",
+            "hint: did you mean 'greetings'? If not, add --create-topic",
             (await RunAsync("produce greetngs", "hi\n")).Error);
+        Assert.Contains(
+            "created topic greetngs\n1 record (2 B) in ",
+            (await RunAsync("produce greetngs --create-topic", "hi\n")).Error);
         Assert.DoesNotContain("created", (await RunAsync("produce greetngs", "hi\n")).Error);
     }
 
@@ -225,6 +228,7 @@ public sealed class DailyWorkTests(ToolCluster cluster)
         ToolRun run = await ToolCluster.RunLineAsync("produce thin --timeout-ms 5s", own.BootstrapServers, "x");
 
         Assert.Equal(1, run.Code);
+        Assert.Single(run.Error.Split('\n'), line => line.Contains("(REQUEST_TIMED_OUT)"));
         Assert.Contains("NOT_ENOUGH_REPLICAS", run.Error);
         Assert.Contains("which replicas are out of sync", run.Error);
     }

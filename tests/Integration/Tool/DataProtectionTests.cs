@@ -456,7 +456,8 @@ public sealed class DataProtectionTests : IAsyncLifetime
     private async Task CreateWithAgesAsync(params int[] hours)
     {
         await RunAsync("topics create t -c retention.ms=30d");
-        ToolRun sent = await ToolCluster.RunLineAsync("produce t -f json", _cluster.BootstrapServers, string.Concat(
+        ToolRun sent = await ToolCluster.RunLineAsync(
+            "produce t -f json --timestamps keep", _cluster.BootstrapServers, string.Concat(
             hours.Select(age => DateTimeOffset.UtcNow.AddHours(-age).ToUnixTimeMilliseconds())
                 .Select(time => $$"""{"key": "k", "value": "v", "timestamp": {{time}}}""" + "\n")));
         Assert.Equal(0, sent.Code);

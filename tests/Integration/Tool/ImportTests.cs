@@ -55,20 +55,6 @@ public sealed class ImportTests(ToolCluster cluster) : IDisposable
         Assert.Equal(sent, await ReadAsync($"import-{saved}", "%x"), ignoreCase: true);
     }
 
-    [Theory]
-    [InlineData("import-declined", true, "")]
-    [InlineData("import-scripted", false, "[,1,],")]
-    public async Task Produce_IndentedArray_NamesJqAndAsksAPerson(string topic, bool onTerminal, string sent)
-    {
-        await RunAsync($"topics create {topic} -p 1");
-        await WriteAsync("[\n1\n]\n");
-
-        ToolRun run = await ToolCluster.RunLineAsync($"produce {topic} -F {_file}", cluster.Bootstrap, "n", onTerminal);
-
-        Assert.Contains("jq -c '.[]'", run.Error);
-        Assert.Equal(sent, await ReadAsync(topic, "%s,"));
-    }
-
     [Fact]
     public async Task ForKey_KeyThatIsNotWritten_NamesThePartitionOfEachHash()
     {

@@ -33,7 +33,7 @@ public sealed class RecordsTests(ToolCluster cluster)
             ["produce", "sheet", "-f", "csv", "--key-column", "id"], "\uFEFFid;a\r\n007;\"x\r\n\r\ny\"\r\n8;\"z\r\n");
 
         Assert.Equal(2, sent.Code);
-        Assert.Contains("line 5: a quote is not closed", sent.Error);
+        Assert.Contains("line 5: in column 2, a quote is not closed", sent.Error);
         Assert.Equal(
             """007 {"id":"007","a":"x\n\ny"}""",
             (await cluster.RunAsync("consume", "sheet", "--from-beginning", "--until-end", "-f", "%k %s")).Output);
@@ -169,7 +169,7 @@ public sealed class RecordsTests(ToolCluster cluster)
         string[] read = ["consume", "packed", "--from-beginning", "-e"];
         Assert.Equal("{\"a\":[1,true,null]}\n", (await cluster.RunAsync([.. read, "-f", "msgpack"])).Output);
         Assert.Equal("81a1619301c3c0\n", (await cluster.RunAsync([.. read, "-f", "hex"])).Output);
-        await cluster.RunAsync(["produce", "packed", "-q"], "text\n");
+        await cluster.RunAsync(["produce", "packed", "-f", "string", "-q"], "text\n");
         ToolRun text = await cluster.RunAsync([.. read, "-f", "msgpack"]);
         Assert.Equal(2, text.Code);
         Assert.Contains("packed-0 offset 1: ", text.Error, StringComparison.Ordinal);
@@ -183,7 +183,8 @@ public sealed class RecordsTests(ToolCluster cluster)
         ToolRun hex = await cluster.RunAsync(["produce", "wrong", "-f", "hex"], "00\nxx\n");
         Assert.Equal(2, hex.Code);
         Assert.Contains("line 2: 'xx' is not hexadecimal", hex.Error, StringComparison.Ordinal);
-        ToolRun json = await cluster.RunAsync(["produce", "wrong", "-f", "json"], "{\"value\": \"a\"}\n[]\n");
+        ToolRun json = await cluster.RunAsync(
+            ["produce", "wrong", "-f", "json", "--value-format", "string"], "{\"value\": \"a\"}\n[]\n");
         Assert.Contains("line 2: a record is an object", json.Error, StringComparison.Ordinal);
         ToolRun format = await cluster.RunAsync("consume", "wrong", "-f", "%q");
         Assert.Contains("unknown specifier %q", format.Error, StringComparison.Ordinal);

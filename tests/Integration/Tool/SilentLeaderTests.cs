@@ -37,14 +37,18 @@ public sealed class SilentLeaderTests
         await RunAsync($"{produce} --format hex --key 01", "02");
         await cluster.CreateTopicAsync("empty", partitions: 3);
         ToolRun whole = await RunAsync("partitions for-key empty a");
+        int emptyOnLive =
+            (await admin.Topics.DescribeAsync("empty")).Partitions.Single(one => one.LeaderId == live.Id).Index;
         silent.Pause();
 
         ToolRun asked = await RunAsync("partitions for-key numbers a");
         ToolRun unknown = await RunAsync("partitions for-key empty a");
         ToolRun chosen = await RunAsync("partitions for-key empty a --key-format string");
-        ToolRun produced = await RunAsync($"{produce} --acks 1", "text");
+        ToolRun produced = await RunAsync($"{produce} --acks 1 --format string", "text");
+        ToolRun unread = await RunAsync($"produce empty -p {emptyOnLive} --acks 1", "text");
 
         silent.Resume();
+        Assert.Contains("may not have been compared", unread.Error);
         Assert.Contains("the newest key of topic 'numbers' is binary", asked.Error);
         Assert.Contains("the newest value of topic 'numbers' is binary", produced.Error);
         Assert.Contains("could not be read", unknown.Error);

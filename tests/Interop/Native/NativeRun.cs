@@ -50,6 +50,7 @@ internal sealed class NativeRun(NativeCluster cluster, NativeCluster source, str
         await cluster.RunAsync("schemas", "register", "orders-value", schema);
         await cluster.RunAsync("topics", "create", "orders");
         await cluster.PipeAsync(Order + "\n", "produce", "orders", "--format", "avro");
+        await cluster.PipeAsync("item\ntea\n", "produce", "table", "--format", "csv", "--subject", "orders-value");
         await cluster.CreateHistoryAsync();
         await source.RunAsync("topics", "create", "flights", "--partitions", "3");
         await source.ProduceWithClosedInputAsync("flights");

@@ -1,6 +1,7 @@
 using System.Text;
 using KRaftSharp.Cli.Groups;
-using KRaftSharp.Cli.Records.Produce;
+using KRaftSharp.Cli.Input;
+using KRaftSharp.Cli.Records.Produce.Reading;
 using KRaftSharp.Cli.Security;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Producer;
@@ -35,6 +36,26 @@ public sealed class InputFormatTests
     [InlineData("{'value':'a','partition':4294967296}", "\"partition\" must be a whole number")]
     public void Json_OtherShape_IsRejected(string line, string expected) =>
         Assert.Contains(expected, Assert.Throws<FormatException>(() => ParseJson(line)).Message);
+
+    [Fact]
+    public void Json_BytesThatAreNotUtf8_PassOnlyInADumpOfKcat()
+    {
+        ProducerRecord record = Parse(
+            """{"headers":["ÿ","þ"],"key":"Ã©ÿ","payload":"\u0000\"\\\n¤"}""");
+
+        Assert.Equal(
+            "FF FE C3A9FF 00225C0AA4",
+            string.Join(' ', new[] { record.Headers![0].Key, record.Headers[0].Value, record.Key, record.Value }
+                .Select(part => Convert.ToHexString(part!.Value.Span))));
+        Assert.Contains("--encoding", Assert.Throws<FormatException>(() => Parse("""{"value":"Müller"}""")).Message);
+
+        static ProducerRecord Parse(string latin1) =>
+            new JsonParser().Parse(Encoding.Latin1.GetBytes(latin1), new ProducerRecord { Topic = "t" });
+    }
+
+    [Fact]
+    public void TextFile_NotInUtf8_IsRefused() =>
+        Assert.Throws<InvalidDataException>(() => TextFile.Decode([(byte)'a', 0xFC], "file"));
 
     [Theory]
     [InlineData("123456789012345678901234567890")]

@@ -23,12 +23,6 @@ public sealed class LineReaderTests
     public async Task Read_GivesEveryLineAndThenEnds(string text, string[] expected) =>
         Assert.Equal(expected, await ReadAllAsync(new MemoryStream(Encoding.UTF8.GetBytes(text))));
 
-    [Theory]
-    [InlineData("a\rb\n", new[] { "a", "b" })]
-    [InlineData("a\r\nb\r\r\nc\n\nd\r\n", new[] { "a", "b", "", "c", "", "d" })]
-    public async Task Read_WithEveryCr_TakesAnyMixOfEnds(string text, string[] expected) =>
-        Assert.Equal(expected, await ReadAllAsync(new MemoryStream(Encoding.UTF8.GetBytes(text)), endsAtEveryCr: true));
-
     [Fact]
     public async Task Read_LineLongerThanItsBuffer_ComesWhole()
     {
@@ -88,9 +82,9 @@ public sealed class LineReaderTests
         Assert.Contains("UTF-32", error.Message);
     }
 
-    private static async Task<List<string>> ReadAllAsync(Stream stream, bool endsAtEveryCr = false)
+    private static async Task<List<string>> ReadAllAsync(Stream stream)
     {
-        LineReader reader = new(stream, Limit, "reason") { EndsAtEveryCr = endsAtEveryCr };
+        LineReader reader = new(stream, Limit, "reason");
         List<string> lines = [];
         while (await reader.ReadAsync(CancellationToken.None) is { } line)
         {

@@ -157,6 +157,7 @@ public sealed class AvroValueTests
     [InlineData(Price, "1.234", "scale 2")]
     [InlineData(Price, "1e999999999999", "precision 4")]
     [InlineData(Price, "'12.50'", "not a JSON number")]
+    [InlineData($"['null',{Price}]", "'12.50'", "write it without quotes")]
     [InlineData(Events, "{'id':7}", "fits both Paid and Cancelled")]
     public void Encode_ValueThatWouldChange_NamesTheField(string type, string given, string cause)
     {

@@ -50,7 +50,7 @@ internal sealed record NodeFiles(string Folder, int Id)
     /// <summary>Opens the log output, while the node can still write it.</summary>
     public FileStream OpenLog() => new(Log, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
 
-    public string ReadConfig() => TextFile.Read(Config);
+    public string ReadConfig() => TextFile.ReadProperties(Config);
 
     public IReadOnlyDictionary<string, string> ReadProperties() => PropertyFile.Parse(ReadConfig());
 

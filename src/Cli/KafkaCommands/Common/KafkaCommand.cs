@@ -171,7 +171,7 @@ internal abstract class KafkaCommand
     protected Dictionary<string, string> ReadProperties(string fileOption, string pairsOption = "")
     {
         Dictionary<string, string> properties =
-            Args[fileOption] is { } file ? PropertyText.Parse(TextFile.Read(file)) : [];
+            Args[fileOption] is { } file ? PropertyText.Parse(TextFile.ReadProperties(file)) : [];
         foreach (string[] pair in Args.All(pairsOption).Select(text => text.Split('=', 2)))
         {
             properties[pair[0]] = pair.Length == 2 ? pair[1] : "";

@@ -1,28 +1,16 @@
-using System.Text.Unicode;
 using KRaftSharp.Schemas;
 using KRaftSharp.Schemas.Text;
 
 namespace KRaftSharp.Cli.Records.Schemas;
 
-/// <summary>Makes the encoders that turn JSON into a key or value with a schema id.</summary>
+/// <summary>Makes the encoders that turn JSON into a key with a schema id.</summary>
 internal static class SchemaEncoders
 {
-    public static PartEncoder Of(LoadedSchema schema, string? message, bool isKey)
-    {
-        byte[] prefix = SchemaCodec.PrefixOf(schema.Parsed, schema.Registered.Id, message);
-        return json => SchemaCodec.Encode(
-            schema.Parsed,
-            Utf8.IsValid(json.Span)
-                ? json
-                : throw new FormatException("the text is not valid UTF-8; save the input as UTF-8"),
-            prefix, [], isKey);
-    }
-
-    /// <summary>Like <see cref="Of"/>, and takes a string without its quotes too.</summary>
+    /// <summary>Returns the encoder of keys, which takes a string without its quotes too.</summary>
     public static PartEncoder OfKeys(LoadedSchema schema)
     {
-        PartEncoder encode = Of(schema, message: null, isKey: true);
-        return text => EncodeKey(encode, text);
+        byte[] prefix = SchemaCodec.PrefixOf(schema.Parsed, schema.Registered.Id, message: null);
+        return text => EncodeKey(json => SchemaCodec.Encode(schema.Parsed, json, prefix, [], isKey: true), text);
     }
 
     /// <summary>Returns the error for a schema that the user has not chosen, if it leaves the message open.</summary>
@@ -40,38 +28,8 @@ internal static class SchemaEncoders
             $"there is no subject '{(await schemas.SubjectAsync(topic, isKey: true)).Name}'",
             "register the schema of the keys with 'kraftsharp schemas register'");
 
-    /// <summary>Returns the encoder for a user who has not asked for the schema, so that a key that does not fit is
-    /// sent as text. Returns null if the topic has no subject for its keys.</summary>
-    public static async Task<PartEncoder?> OfKeysAsync(RemoteSchemas schemas, string topic, Action<string> warn)
-    {
-        if (await KeySchemaAsync(schemas, topic) is not { } schema)
-        {
-            return null;
-        }
-
-        PartEncoder encode = OfKeys(schema);
-        string subject = schema.Registered.Subject;
-        bool hasWarned = false;
-        return text =>
-        {
-            try
-            {
-                return encode(text);
-            }
-            catch (FormatException error)
-            {
-                if (!hasWarned)
-                {
-                    hasWarned = true;
-                    warn($"warning: keys that do not fit '{subject}' are sent as text; {error.Message}");
-                }
-
-                return text;
-            }
-        };
-    }
-
-    private static async Task<LoadedSchema?> KeySchemaAsync(RemoteSchemas schemas, string topic) =>
+    /// <summary>Returns null if the topic has no subject for its keys.</summary>
+    public static async Task<LoadedSchema?> KeySchemaAsync(RemoteSchemas schemas, string topic) =>
         await schemas.SubjectNameAsync(topic, isKey: true) is { } subject
             && await schemas.LatestAsync(subject) is { } latest
                 ? await schemas.ParseAsync(latest)

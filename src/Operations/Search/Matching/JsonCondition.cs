@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Text;
 using System.Text.Json;
 using System.Text.RegularExpressions;
+using KRaftSharp.Protocol.Primitives;
 
 namespace KRaftSharp.Operations.Search.Matching;
 
@@ -185,7 +186,7 @@ internal sealed partial class JsonCondition
     /// <param name="found">If set, it takes the values at the path, and nothing is compared.</param>
     private bool Visit(ReadOnlySpan<byte> json, Selection? found, ref long seen)
     {
-        json = (json.StartsWith(Encoding.UTF8.Preamble) ? json[3..] : json).TrimStart(" \t\r\n"u8);
+        json = json[ByteOrderMark.LengthIn(json)..].TrimStart(" \t\r\n"u8);
         if (FindsTombstones && !json.StartsWith("null"u8))
         {
             // Any other value answers this condition, also one that is no JSON.

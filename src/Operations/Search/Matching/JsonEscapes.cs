@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Globalization;
 using System.Text;
+using KRaftSharp.Protocol.Primitives;
 
 namespace KRaftSharp.Operations.Search.Matching;
 
@@ -13,7 +14,7 @@ internal static class JsonEscapes
 
     /// <summary>True if the bytes begin like an object, an array or a string.</summary>
     public static bool LooksLikeJson(ReadOnlySpan<byte> bytes) =>
-        (bytes.StartsWith(Encoding.UTF8.Preamble) ? bytes[3..] : bytes).TrimStart(" \t\r\n"u8)
+        bytes[ByteOrderMark.LengthIn(bytes)..].TrimStart(" \t\r\n"u8)
             is [(byte)'{' or (byte)'[' or (byte)'"', ..];
 
     /// <summary>Returns the UTF-16 unit of the <c>\uXXXX</c> at the start, or null.</summary>

@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json;
+using KRaftSharp.Protocol.Primitives;
 
 namespace KRaftSharp.Server.Admin.Fields;
 
@@ -45,7 +46,7 @@ internal readonly record struct JsonMember(string Name, JsonTokenType Kind, Read
     /// <summary>Returns the first value of a text, or null if it is malformed.</summary>
     public static JsonMember? Parse(ReadOnlyMemory<byte> json)
     {
-        json = json.Span.StartsWith(Encoding.UTF8.Preamble) ? json[Encoding.UTF8.Preamble.Length..] : json;
+        json = json[ByteOrderMark.LengthIn(json.Span)..];
         try
         {
             Utf8JsonReader reader = new(json.Span, Options);

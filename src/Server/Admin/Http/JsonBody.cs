@@ -1,6 +1,6 @@
-using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
+using KRaftSharp.Protocol.Primitives;
 using KRaftSharp.Server.Admin.Json;
 
 namespace KRaftSharp.Server.Admin.Http;
@@ -20,7 +20,7 @@ internal static class JsonBody
     /// <exception cref="AdminHttpException">The JSON is malformed, too deep, or of another shape.</exception>
     public static T Parse<T>(ReadOnlySpan<byte> json, JsonTypeInfo<T> type)
     {
-        json = json.StartsWith(Encoding.UTF8.Preamble) ? json[Encoding.UTF8.Preamble.Length..] : json;
+        json = json[ByteOrderMark.LengthIn(json)..];
         try
         {
             T body = JsonSerializer.Deserialize(json, type)

@@ -81,7 +81,7 @@ public sealed class DeploymentConfigTests
     {
         Encoding encoding = Encoding.GetEncoding(name);
         byte[] bytes = encoding.GetBytes((hasByteOrderMark ? "\uFEFF" : "") + "broker.rack=Z\u00fcrich\r\n");
-        Assert.Equal("Z\u00fcrich", PropertyText.Parse(TextFile.Decode(bytes))["broker.rack"]);
+        Assert.Equal("Z\u00fcrich", PropertyText.Parse(TextFile.DecodeProperties(bytes))["broker.rack"]);
     }
 
     [Fact]

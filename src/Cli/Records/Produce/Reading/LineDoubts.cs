@@ -1,0 +1,143 @@
+using System.Text;
+using System.Text.Json;
+using System.Text.Unicode;
+using KRaftSharp.Cli.Input;
+using KRaftSharp.Cli.Records.Produce.Options;
+using KRaftSharp.Operations;
+
+namespace KRaftSharp.Cli.Records.Produce.Reading;
+
+/// <summary>Refuses input that is evidently not one record in each line, if the user has chosen no format.</summary>
+internal sealed class LineDoubts(ReadingPass pass)
+{
+    private const string AsItIs = "--format string sends each line as it is";
+
+    private readonly bool _isNamedJson = IsNamedJson(pass.Request);
+    private readonly bool _isNamedTable = pass.Request is { Extension: ".csv" or ".tsv", Separator: null };
+
+    /// <summary>True if the first value is a JSON object.</summary>
+    public bool IsJsonLines { get; private set; }
+
+    public static bool IsNamedJson(ProduceRequest request) => request.Extension is ".jsonl" or ".ndjson";
+
+    public static bool BeginsObject(ReadOnlySpan<byte> text) =>
+        text.TrimStart(" \t"u8) is [(byte)'{', .. var rest]
+        && rest.TrimStart(" \t"u8) is [] or [(byte)'"' or (byte)'}', ..];
+
+    /// <summary>Refuses the first bytes of the formats of Excel and LibreOffice: a ZIP file or a compound file.
+    /// </summary>
+    public static void RefuseWorkbook(ReadOnlySpan<byte> start)
+    {
+        if (start is [(byte)'P', (byte)'K', 3, 4, ..] or [0xD0, 0xCF, 0x11, 0xE0, ..])
+        {
+            throw new ToolException(
+                "the input is a spreadsheet or a ZIP file, not lines of text",
+                "save the table as CSV and add --format csv, or send the file as one record with --whole");
+        }
+    }
+
+    /// <summary>True if the first line can be the header or the title of a table.</summary>
+    public bool MayBeHeader(ReadOnlySpan<byte> first)
+    {
+        string[] cells = CellsOf(first);
+        bool hasSeveralNames = cells.Length > 1 && !cells.Any(cell => cell.StartsWith(' '));
+        return !pass.IsTyped && !first.ContainsAny("{["u8) && !cells.Any(CsvHeader.IsValue)
+            && (_isNamedTable || (hasSeveralNames && pass.Request.Separator is null));
+    }
+
+    /// <summary>Refuses a first line for which <see cref="MayBeHeader"/> is true, if the file's name or the second line
+    /// confirms that.</summary>
+    public void RefuseTable(ReadOnlySpan<byte> first, ReadOnlySpan<byte> second)
+    {
+        if (_isNamedTable || CsvHeader.IsAbove(CellsOf(first), CellsOf(second), needsSameWidth: true))
+        {
+            throw new ToolException(
+                $"the input looks like a table, and its first line '{Excerpt(first)}' would become a record",
+                $"--format csv sends each row as a record with the names of the header; {AsItIs}");
+        }
+    }
+
+    /// <exception cref="ToolException">The first line shows that the input has another format.</exception>
+    /// <exception cref="FormatException">The line is damaged.</exception>
+    public void Check(ReadOnlySpan<byte> line, ReadOnlySpan<byte> value, bool isFirst)
+    {
+        if (isFirst)
+        {
+            CheckFirst(line, value);
+            IsJsonLines = BeginsObject(value);
+        }
+
+        // From a pipe, a validated topic refuses a bad line by itself, and accepts the following ones.
+        if (pass.IsChecked || (pass.IsValidated && !pass.IsFile))
+        {
+            return;
+        }
+
+        bool isJson = _isNamedJson ? !value.IsEmpty : IsJsonLines && BeginsObject(value);
+        if ((isJson || pass.IsFile) && !Utf8.IsValid(line) && !HasSchemaId(value))
+        {
+            throw new FormatException($"the text is not UTF-8; {TextFile.EncodingHint}; {AsItIs}");
+        }
+
+        if (isJson && ErrorIn(value, isWhole: true) is { } error)
+        {
+            throw new FormatException($"invalid JSON: {error}; correct the line; {AsItIs}");
+        }
+
+        if (_isNamedTable && line.Count((byte)'"') % 2 == 1 && Encoding.UTF8.GetString(line) is var row
+            && CsvHeader.Delimiters.Any(one => CsvRow.Split(row, one) is null))
+        {
+            throw new FormatException($"a cell in quotes continues in the next line; add --format csv; {AsItIs}");
+        }
+    }
+
+    private static string Excerpt(ReadOnlySpan<byte> line) => TextFile.Excerpt(Encoding.UTF8.GetString(line));
+
+    private static string[] CellsOf(ReadOnlySpan<byte> line)
+    {
+        string text = Encoding.UTF8.GetString(line);
+        return CsvHeader.Delimiters.Select(one => CsvRow.Split(text, one) ?? text.Split(one)).MaxBy(row => row.Length)!;
+    }
+
+    private static string? ErrorIn(ReadOnlySpan<byte> json, bool isWhole)
+    {
+        Utf8JsonReader reader = new(json, isWhole, new(new JsonReaderOptions { MaxDepth = int.MaxValue }));
+        try
+        {
+            while (reader.Read())
+            {
+            }
+
+            return null;
+        }
+        catch (JsonException error)
+        {
+            return error.Message;
+        }
+    }
+
+    private bool HasSchemaId(ReadOnlySpan<byte> value) =>
+        TopicForm.FormOf(value, RecordInput.IdHeaderOf(pass.Template.Headers, isKey: false))
+            is PartForm.IdInFront or PartForm.IdInHeader;
+
+    private void CheckFirst(ReadOnlySpan<byte> line, ReadOnlySpan<byte> value)
+    {
+        if ((line.Contains((byte)0) || !Utf8.IsValid(line)) && !HasSchemaId(value))
+        {
+            throw new ToolException(
+                "the input is binary, or text that is not UTF-8",
+                $"{TextFile.EncodingHint}; --whole sends the input as one record, and {AsItIs}");
+        }
+
+        if (value.TrimStart(" \t"u8) is [(byte)'{' or (byte)'[', ..] && ErrorIn(value, isWhole: false) is null
+            && ErrorIn(value, isWhole: true) is not null)
+        {
+            string tool = value.TrimStart(" \t"u8)[0] == '['
+                ? "jq -c '.[]' turns a JSON array into one line for each item"
+                : "jq -c . puts each object on one line";
+            throw new ToolException(
+                $"the JSON that begins with '{Excerpt(value)}' does not end in its line, but each line is a record",
+                $"--whole sends the input as one record, {tool}, and {AsItIs}");
+        }
+    }
+}

@@ -1,0 +1,76 @@
+using System.Text;
+using System.Text.Json;
+using KRaftSharp.Cli.Input;
+using KRaftSharp.Cli.Records.Produce.Options;
+using KRaftSharp.Client.Producer;
+
+namespace KRaftSharp.Cli.Records.Produce.Reading;
+
+/// <summary>Parses an input line into a record.</summary>
+internal abstract class RecordParser
+{
+    /// <summary>Returns the parser for lines that are a value, perhaps with a key.</summary>
+    public static RecordParser For(ProduceRequest request) => request.KeyField is { } field
+        ? new KeyFieldParser(field, !request.AllowsMissingKey)
+        : new LineParser(
+            request.Separator is { Length: > 0 } text ? Encoding.UTF8.GetBytes(text) : null, !request.AllowsMissingKey);
+
+    /// <param name="line">The line. It must stay valid until the record is sent.</param>
+    /// <param name="template">The fields that all records share.</param>
+    /// <exception cref="FormatException">The line is malformed.</exception>
+    public abstract ProducerRecord Parse(ReadOnlyMemory<byte> line, ProducerRecord template);
+
+    /// <summary>True if a line of white space is no record, although the format could send it.</summary>
+    public virtual bool Skips(ReadOnlySpan<byte> blankLine) => false;
+
+    /// <summary>Returns a refusal if the line is probably not read as the user means it, or else null.</summary>
+    public virtual ToolException? Doubt(ReadOnlySpan<byte> line) => null;
+
+    /// <param name="needsKey">False to send a line without the separator as a record without a key.</param>
+    private sealed class LineParser(byte[]? separator, bool needsKey) : RecordParser
+    {
+        public override bool Skips(ReadOnlySpan<byte> blankLine) =>
+            separator is not null && needsKey && blankLine.IndexOf(separator) < 0;
+
+        public override ToolException? Doubt(ReadOnlySpan<byte> line) =>
+            separator is not null && line.IndexOf(separator) is > 0 and int at && at < LengthOfJson(line)
+                ? new(
+                    $"the key separator '{Encoding.UTF8.GetString(separator)}' is inside the JSON that begins the "
+                    + $"line, so the key would be '{TextFile.Excerpt(Encoding.UTF8.GetString(line[..at]))}'",
+                    "choose another separator, such as | or \\t, or take the key from the JSON with --key-field; "
+                    + "--format string splits the line there")
+                : null;
+
+        public override ProducerRecord Parse(ReadOnlyMemory<byte> line, ProducerRecord template)
+        {
+            int at = separator is null ? -1 : line.Span.IndexOf(separator);
+            if (at < 0 && separator is not null && needsKey)
+            {
+                throw new FormatException(
+                    $"no key separator '{Encoding.UTF8.GetString(separator)}' in "
+                    + $"'{TextFile.Excerpt(Encoding.UTF8.GetString(line.Span))}'; correct --key-separator, "
+                    + "or send such lines without a key with --allow-missing-key");
+            }
+
+            return at < 0
+                ? template with { Value = line }
+                : template with { Key = line[..at], Value = line[(at + separator!.Length)..] };
+        }
+
+        /// <summary>Returns the length of the JSON object, list or string that begins a line, or else 0.</summary>
+        private static long LengthOfJson(ReadOnlySpan<byte> line)
+        {
+            try
+            {
+                Utf8JsonReader reader = new(line);
+                return reader.Read() && reader.TokenType != JsonTokenType.Number && reader.TrySkip()
+                    ? reader.BytesConsumed
+                    : 0;
+            }
+            catch (JsonException)
+            {
+                return 0;
+            }
+        }
+    }
+}

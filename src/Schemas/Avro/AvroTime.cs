@@ -96,29 +96,41 @@ internal sealed partial record AvroTime(bool HasDate, bool HasTime, bool HasZone
     /// The seconds may be left out.</summary>
     public long? ToNumber(string text)
     {
-        GroupCollection parts = Iso().Match(text).Groups;
-        string fraction = parts["fraction"].Value.TrimEnd('0');
-        DateOnly date = DateOnly.FromDayNumber(EpochDay);
-        if ((parts["date"].Success, parts["hours"].Success, parts["zone"].Success) != (HasDate, HasTime, HasZone)
-            || fraction.Length > Digits || (HasDate && !DateOnly.TryParseExact(
-                parts["date"].Value, DateLayout, CultureInfo.InvariantCulture, DateTimeStyles.None, out date)))
+        // The groups of a match are too slow for each row of a large table. So the expression only checks the form,
+        // after which each part has a fixed place.
+        if (!Iso().IsMatch(text))
         {
             return null;
         }
 
-        long zone = (parts["zone"].Value.StartsWith('-') ? -1 : 1) * ((60 * Part("zoneHours")) + Part("zoneMinutes"));
-        long seconds = (60 * ((60 * Part("hours")) + Part("minutes") - zone)) + Part("seconds");
-        Int128 number = ((Int128)(date.DayNumber - EpochDay) * UnitsPerDay) + (seconds * UnitsPerSecond)
-            + Number(fraction.PadRight(Digits, '0'));
+        bool hasDate = text is [_, _, _, _, '-', ..];
+        ReadOnlySpan<char> rest = text.AsSpan(hasDate ? DateLayout.Length : 0).TrimStart("T ");
+        ReadOnlySpan<char> clock = rest.IndexOfAny("Z+-") is >= 0 and int end ? rest[..end] : rest;
+        ReadOnlySpan<char> zone = rest[clock.Length..];
+        ReadOnlySpan<char> fraction = clock.IndexOf('.') is >= 0 and int point ? clock[(point + 1)..].TrimEnd('0') : [];
+        DateOnly date = DateOnly.FromDayNumber(EpochDay);
+        if ((hasDate, !clock.IsEmpty, !zone.IsEmpty) != (HasDate, HasTime, HasZone) || fraction.Length > Digits
+            || (HasDate && !DateOnly.TryParseExact(
+                text.AsSpan(0, DateLayout.Length), "O", CultureInfo.InvariantCulture, DateTimeStyles.None, out date)))
+        {
+            return null;
+        }
+
+        long zoneMinutes = (60 * Pair(zone, 1)) + (zone.Length > 3 ? Pair(zone, zone.Length - 2) : 0);
+        long minutes = (60 * Pair(clock, 0)) + Pair(clock, 3) + (zone is ['-', ..] ? zoneMinutes : -zoneMinutes);
+        Int128 number = ((Int128)(date.DayNumber - EpochDay) * UnitsPerDay)
+            + (((60 * minutes) + Pair(clock, 6)) * UnitsPerSecond)
+            + (Number(fraction) * (long)Math.Pow(10, Digits - fraction.Length));
         return number == (long)number ? (long)number : null;
 
-        long Part(string name) => Number(parts[name].Value);
+        static long Pair(ReadOnlySpan<char> part, int at) => at < part.Length ? Number(part.Slice(at, 2)) : 0;
 
-        static long Number(string digits) => digits is "" ? 0 : long.Parse(digits, CultureInfo.InvariantCulture);
+        static long Number(ReadOnlySpan<char> digits) =>
+            digits.IsEmpty ? 0 : long.Parse(digits, CultureInfo.InvariantCulture);
     }
 
-    [GeneratedRegex(@"\A(?<date>[0-9]{4}-[0-9]{2}-[0-9]{2})?(?:(?:\A|(?!\A)[T ])(?<hours>[01][0-9]|2[0-3]):"
-        + @"(?<minutes>[0-5][0-9])(?::(?<seconds>[0-5][0-9])(?:\.(?<fraction>[0-9]+))?)?"
-        + @"(?<zone>Z|[+-](?<zoneHours>[01][0-9])(?::?(?<zoneMinutes>[0-5][0-9]))?)?)?\z")]
+    [GeneratedRegex(@"\A(?:[0-9]{4}-[0-9]{2}-[0-9]{2})?(?:(?:\A|(?!\A)[T ])(?:[01][0-9]|2[0-3]):"
+        + @"(?:[0-5][0-9])(?::(?:[0-5][0-9])(?:\.(?<fraction>[0-9]+))?)?"
+        + @"(?:Z|[+-](?:[01][0-9])(?::?(?:[0-5][0-9]))?)?)?\z")]
     private static partial Regex Iso();
 }

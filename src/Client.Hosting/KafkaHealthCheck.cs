@@ -9,7 +9,7 @@ namespace KRaftSharp.Client.Hosting;
 /// typed producer whose schema the registry refuses. It suits a readiness probe.</remarks>
 /// <param name="admin">The client that queries the cluster.</param>
 /// <param name="leastBrokers">The minimum number of brokers. With fewer, the status is degraded.</param>
-public sealed class KafkaHealthCheck(KafkaAdmin admin, int leastBrokers = 1) : IHealthCheck
+internal sealed class KafkaHealthCheck(KafkaAdmin admin, int leastBrokers = 1) : IHealthCheck
 {
     internal IReadOnlyList<IConsumerService> Services { get; init; } = [];
 

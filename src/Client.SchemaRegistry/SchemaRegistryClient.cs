@@ -66,7 +66,7 @@ public sealed class SchemaRegistryClient(SchemaRegistryOptions options) : IDispo
         Numbers(await GetAsync<object>($"{PathOf(subject)}/versions", cancellation).ConfigureAwait(false));
 
     /// <summary>Returns the reasons why a schema could not be registered. Empty if it is compatible.</summary>
-    public async Task<IReadOnlyList<string>> CheckAsync(
+    public async Task<IReadOnlyList<string>> CheckCompatibilityAsync(
         string subject, SchemaDefinition schema, CancellationToken cancellation = default)
     {
         string path = $"compatibility/{PathOf(subject)}/versions?verbose=true";

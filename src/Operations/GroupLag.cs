@@ -31,7 +31,7 @@ internal readonly record struct GroupLag(long? Counted, int UncountedPartitions 
         end <= start ? new(0) : new(0, 1, (end - start) ?? 0) { Full = end - start };
 
     public static GroupLag Of(PartitionLag one) =>
-        one.HasCommit ? new(one.Lag) : WithoutCommit(one.LogStart, one.LogEnd);
+        one.HasCommit ? new(one.Lag) : WithoutCommit(one.LogStart, one.LogEndOffset);
 
     public static GroupLag Sum(IEnumerable<GroupLag> parts) => parts.Aggregate(new GroupLag(0), (sum, one) => new(
         sum.Counted + one.Counted, sum.UncountedPartitions + one.UncountedPartitions,

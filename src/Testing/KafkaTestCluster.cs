@@ -110,7 +110,7 @@ public sealed class KafkaTestCluster : IAsyncDisposable
 
     internal OwnClients Own { get; }
 
-    /// <summary>The client id of <c>CreateTopicAsync</c>, <c>ProduceAsync</c> and <c>ReadAllAsync</c>. Only the faults
+    /// <summary>The client id of <c>ProduceAsync</c> and <c>ReadAllAsync</c>. Only the faults
     /// that select an API, such as <c>Faults.Fail</c>, apply to its requests.</summary>
     internal string PlainClientId => $"{Own.ClientId}-plain";
 
@@ -184,7 +184,7 @@ public sealed class KafkaTestCluster : IAsyncDisposable
     /// <summary>Creates a topic, waits until it is in the metadata of every running node, and returns it.</summary>
     public Task<TestTopic> AddTopicAsync(
         string name, int partitions = 1, IReadOnlyDictionary<string, string>? configs = null) =>
-        CreateTopicAsync(Own.Admin, name, partitions, configs);
+        AddTopicThroughAsync(Own.Admin, name, partitions, configs);
 
     /// <summary>Returns a topic, which the application may still have to create.</summary>
     public TestTopic Topic(string name) => new(this, name);
@@ -216,15 +216,6 @@ public sealed class KafkaTestCluster : IAsyncDisposable
     /// nothing.</summary>
     /// <exception cref="TimeoutException">The sweep lets the work fail.</exception>
     public Task StepAsync(string name) => OnStep?.Invoke(name) ?? Task.CompletedTask;
-
-    /// <summary>Like <see cref="AddTopicAsync"/>, but the faults that select an API, such as <c>Faults.Fail</c>, apply
-    /// to its request.</summary>
-    public async Task CreateTopicAsync(
-        string name, int partitions = 1, IReadOnlyDictionary<string, string>? configs = null)
-    {
-        await using KafkaAdmin admin = CreateAdmin(new AdminOptions { ClientId = PlainClientId });
-        await CreateTopicAsync(admin, name, partitions, configs);
-    }
 
     /// <summary>Sends a record with a UTF-8 key and value, and waits for its acknowledgement. The faults that select an
     /// API, such as <c>Faults.Fail</c>, apply to its requests.</summary>
@@ -302,7 +293,7 @@ public sealed class KafkaTestCluster : IAsyncDisposable
     internal void Failed(TestNode node, Exception error) =>
         _failures.Enqueue(new InvalidOperationException($"node {node.Id}: {error.Message}", error));
 
-    private Task<TestTopic> CreateTopicAsync(
+    internal Task<TestTopic> AddTopicThroughAsync(
         KafkaAdmin admin, string name, int partitions, IReadOnlyDictionary<string, string>? configs) =>
         Deadline.RunAsync(() => $"the topic {name} on every running node", async limit =>
         {

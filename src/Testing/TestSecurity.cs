@@ -18,7 +18,7 @@ public sealed class TestSecurity
     public SaslOptions Admin => _secrets.Admin;
 
     /// <summary>The certificate that clients must trust, in PEM.</summary>
-    public string AuthorityPem => _secrets.Authority.CertificatePem;
+    public string CaCertificatePem => _secrets.Authority.CertificatePem;
 
     /// <summary>Returns the properties for Confluent.Kafka or <c>FromProperties</c>, in librdkafka's names.</summary>
     /// <param name="user">The login. Default: <see cref="Admin"/>.</param>
@@ -29,7 +29,7 @@ public sealed class TestSecurity
         ["sasl.mechanism"] = SaslClients.NameOf((user ?? Admin).Mechanism),
         ["sasl.username"] = (user ?? Admin).UserName,
         ["sasl.password"] = (user ?? Admin).Password,
-        ["ssl.ca.pem"] = AuthorityPem,
+        ["ssl.ca.pem"] = CaCertificatePem,
     };
 
     /// <summary>Creates a SCRAM-SHA-512 user without rights, or gives an existing one a new password. Waits until every

@@ -100,7 +100,7 @@ public sealed class FailoverTests(ThreeNodes cluster) : IClassFixture<ThreeNodes
         using IAdminClient admin = cluster.CreateAdmin();
         await Wait.UntilAsync(() =>
         {
-            List<PartitionMetadata> partitions = admin.GetMetadata(topic, Wait.Patience).Topics[0].Partitions;
+            List<PartitionMetadata> partitions = admin.GetMetadata(topic, Wait.Timeout).Topics[0].Partitions;
             return partitions.Count > 0
                 && partitions.TrueForAll(partition => partition.InSyncReplicas.Length == ThreeNodes.Count);
         });

@@ -79,7 +79,7 @@ public sealed class GroupTests(ThreeNodes cluster)
         Assert.Equal(Flights.Lines.Order(StringComparer.Ordinal), found.Distinct().Order(StringComparer.Ordinal));
         using IConsumer<string, string> later = Member("confluent-group", topic);
         List<TopicPartitionOffset> committed = later.Committed(
-            Enumerable.Range(0, 6).Select(partition => new TopicPartition(topic, partition)), Wait.Patience);
+            Enumerable.Range(0, 6).Select(partition => new TopicPartition(topic, partition)), Wait.Timeout);
         Assert.Equal(Flights.Lines.Count, committed.Sum(offset => offset.Offset.Value));
     }
 

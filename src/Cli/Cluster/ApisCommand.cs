@@ -24,7 +24,7 @@ internal static class ApisCommand
             {
                 if (served.TryGetValue(api.Key, out ApiRange range))
                 {
-                    output.WriteLine($"| {api.Name} | {(short)api.Key} | {Range(range.Lowest, range.Highest)} "
+                    output.WriteLine($"| {api.Name} | {(short)api.Key} | {Range(range.MinVersion, range.MaxVersion)} "
                         + $"| {Range(api.LowestVersion, api.HighestVersion)} |");
                 }
                 else if (api.Key is ApiKey.GetTelemetrySubscriptions or ApiKey.PushTelemetry)

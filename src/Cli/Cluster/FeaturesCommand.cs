@@ -33,8 +33,9 @@ internal static class FeaturesCommand
             {
                 FeatureRange? range = features.Supported.TryGetValue(name, out FeatureRange known) ? known : null;
                 report.Add(
-                    name, features.Finalized.GetValueOrDefault(name), range is null ? Cell.None : range.Value.Lowest,
-                    range is null ? Cell.None : range.Value.Highest, Cell.Known(features.Epoch));
+                    name, features.Finalized.GetValueOrDefault(name),
+                    range is null ? Cell.None : range.Value.MinVersion,
+                    range is null ? Cell.None : range.Value.MaxVersion, Cell.Known(features.Epoch));
             }
 
             context.Screen.Show(report);

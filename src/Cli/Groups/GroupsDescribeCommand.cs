@@ -89,7 +89,7 @@ internal static class GroupsDescribeCommand
         }
 
         if (screen.IsForPerson && group.Type == GroupType.Share
-            && rows.Any(row => row.LogEnd - row.Committed > row.Lag))
+            && rows.Any(row => row.LogEndOffset - row.Committed > row.Lag))
         {
             yield return "The lag leaves out the records after the start offset that are done.";
         }
@@ -122,7 +122,7 @@ internal static class GroupsDescribeCommand
             Cell lag = row.HasCommit || isForPerson ? GroupLags.CellOf(GroupLag.Of(row), screen) : Cell.None;
             offsets.Add(
                 row.Partition.Topic, row.Partition.Partition, Cell.Known(row.Committed ?? -1),
-                Cell.Known(row.LogEnd ?? -1), lag.As(GroupLag.Of(row).IsCaughtUp() ? Tone.Good : Tone.Warning),
+                Cell.Known(row.LogEndOffset ?? -1), lag.As(GroupLag.Of(row).IsCaughtUp() ? Tone.Good : Tone.Warning),
                 isForPerson && row.Member is { } owner ? clients[owner] : row.Member);
         }
 

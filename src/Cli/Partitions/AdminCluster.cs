@@ -93,7 +93,7 @@ internal sealed class AdminCluster(KafkaAdmin admin, CancellationToken cancellat
     private async Task<PlacementBroker[]> BrokersAsync()
     {
         _listsFenced ??= (await admin.Cluster.DescribeApisAsync(cancellation)).Any(
-            api => api is { Key: ApiKey.DescribeCluster, Highest: >= FencedBrokersVersion });
+            api => api is { Key: ApiKey.DescribeCluster, MaxVersion: >= FencedBrokersVersion });
         ClusterDescription cluster = await admin.Cluster.DescribeAsync(_listsFenced.Value, cancellation);
 
         // A cluster without KIP-1073 does not list fenced brokers, so a broker that restarts looks unregistered. There,

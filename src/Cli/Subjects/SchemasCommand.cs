@@ -161,7 +161,7 @@ internal sealed class SchemasCommand(ClusterOptions options)
     {
         try
         {
-            return await registry.CheckAsync(subject, schema, cancellation) is [];
+            return await registry.CheckCompatibilityAsync(subject, schema, cancellation) is [];
         }
         catch (SchemaRegistryException error) when (error.ErrorCode != 0)
         {
@@ -189,7 +189,8 @@ internal sealed class SchemasCommand(ClusterOptions options)
         {
             string subject = context.Required(_subject);
             registry.Connection.OnWarning = text => Confirmation.Tell(context, Effect.Notice(text));
-            IReadOnlyList<string> reasons = await registry.CheckAsync(subject, ReadFile(context), cancellation);
+            IReadOnlyList<string> reasons =
+                await registry.CheckCompatibilityAsync(subject, ReadFile(context), cancellation);
             if (reasons.Count > 0)
             {
                 string text = string.Join(' ', reasons);

@@ -26,7 +26,7 @@ internal sealed class RecordRunner : LaneRunner
         : base(services.State, new(options.Consumer, options.Consumer.GroupId), stopping)
     {
         (_services, _retryPause) = (services, retryPause);
-        _longestRetry = options.RetryDelays.Aggregate(options.OutageGracePeriod, (sum, delay) => sum + delay);
+        _longestRetry = options.Delays.Aggregate(options.OutageGracePeriod, (sum, delay) => sum + delay);
         _judge = new(options.OutageGracePeriod, services.Time);
         CallGate gate = new(options.MaxConcurrency, _judge, retryPause, services.Time, Logger);
         _calls = new(options, services, _judge, gate, Commits, Metrics);

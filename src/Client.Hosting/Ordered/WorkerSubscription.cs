@@ -21,7 +21,7 @@ internal sealed class WorkerSubscription(
         consumer.ReadFromBeginning(topic => topics.IsRetryTopic(topic) || setup.CreatedLater.Contains(topic));
         Subscribe(await setup.FindSpareAsync(stopping));
         _nextSpare = FindLaterAsync(stopping);
-        ServiceLogMessages.Subscribed(logger, topics.Options.Topics, topics.Group, topics.Options.RetryDelays);
+        ServiceLogMessages.Subscribed(logger, topics.Options.Topics, topics.Group, topics.Options.Delays);
     }
 
     public async ValueTask UpdateAsync(CancellationToken stopping)

@@ -1,8 +1,6 @@
-using System.ComponentModel;
 using System.Threading.RateLimiting;
 using KRaftSharp.Client.Consumer;
 using KRaftSharp.Client.Sharing;
-using Microsoft.Extensions.Configuration;
 
 namespace KRaftSharp.Client.Hosting;
 
@@ -18,6 +16,8 @@ public sealed class QueueWorkerOptions
     private static readonly TimeSpan[] DefaultDelaysInPlace =
         [TimeSpan.FromSeconds(2), TimeSpan.FromSeconds(8), TimeSpan.FromSeconds(20), TimeSpan.FromSeconds(30)];
 
+    private readonly TimeSpan[]? _delays;
+
     /// <summary>The options of the worker's consumer. The worker chooses the modes of acquisition and acknowledgement
     /// itself.</summary>
     public required ShareConsumerOptions ShareConsumer { get; init; }
@@ -30,19 +30,8 @@ public sealed class QueueWorkerOptions
 
     /// <summary>The delay before each retry. Retry N uses the topic <c>TOPIC.GROUP.retry-N</c>, and the last delay
     /// repeats; see also <see cref="OutageGracePeriod"/>. Jobs that fail together are spread over up to twice their
-    /// delay. Default: 5 s, 1 minute, 10 minutes.</summary>
-    [ConfigurationKeyName(nameof(RetryDelays) + "InCode")]
-    public IReadOnlyList<TimeSpan> RetryDelays
-    {
-        get => ConfiguredRetryDelays ?? field ?? WorkerRules.RetryDelays;
-        init;
-    }
-
-    /// <summary>Takes <see cref="RetryDelays"/> from .NET's configuration binder, which would append them to a list
-    /// that has a default.</summary>
-    [ConfigurationKeyName(nameof(RetryDelays))]
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public TimeSpan[]? ConfiguredRetryDelays { get; init; }
+    /// delay. Default: null, for 5 s, 1 minute and 10 minutes.</summary>
+    public IEnumerable<TimeSpan>? RetryDelays { get => _delays; init => _delays = value?.ToArray(); }
 
     /// <summary>The time after a job's first failure from which a further failure makes it a dead letter. Default:
     /// null, for six hours, or the sum of <see cref="RetryDelays"/> if that is longer.</summary>
@@ -65,12 +54,15 @@ public sealed class QueueWorkerOptions
     /// one more retry topic for this delay. Default: 30 s.</summary>
     public TimeSpan OutageGracePeriod { get; init; } = WorkerRules.OutageGracePeriod;
 
-    internal TimeSpan RetryTime => RetryFor ?? new(Math.Max(DefaultRetryFor.Ticks, RetryDelays.Sum(it => it.Ticks)));
+    internal TimeSpan RetryTime => RetryFor ?? new(Math.Max(DefaultRetryFor.Ticks, Delays.Sum(it => it.Ticks)));
 
     /// <summary>The time between the worker's checks of its group and its topics.</summary>
     internal TimeSpan CheckPeriod => TimeSpan.FromSeconds(Math.Clamp(OutageGracePeriod.TotalSeconds / 3, 1, 10));
 
-    private IReadOnlyList<TimeSpan> OwnDelays => RetryDelays.Count > 0 ? RetryDelays : [TimeSpan.Zero];
+    // The property itself has no default, because .NET's configuration binder would append to it.
+    internal IReadOnlyList<TimeSpan> Delays => _delays ?? WorkerRules.RetryDelays;
+
+    private IReadOnlyList<TimeSpan> OwnDelays => Delays.Count > 0 ? Delays : [TimeSpan.Zero];
 
     // A short last delay would call a dead server all the time, so a further topic with a longer one follows it.
     private IReadOnlyList<TimeSpan> AllDelays => OwnDelays[^1] < OutageDelay ? [.. OwnDelays, OutageDelay] : OwnDelays;
@@ -90,7 +82,7 @@ public sealed class QueueWorkerOptions
     /// there, because the job holds back its partition meanwhile.</summary>
     internal TimeSpan DelayInPlace(int attempt)
     {
-        var delays = ReferenceEquals(RetryDelays, WorkerRules.RetryDelays) ? DefaultDelaysInPlace : OwnDelays;
+        var delays = RetryDelays is null ? DefaultDelaysInPlace : OwnDelays;
         return delays[Math.Min(attempt, delays.Count) - 1];
     }
 
@@ -123,7 +115,7 @@ public sealed class QueueWorkerOptions
     {
         { ShareConsumer: null or { GroupId: null or "" } } => "ShareConsumer.GroupId must be set",
         { RetryFor.Ticks: < 0 } => "RetryFor must not be negative",
-        _ => WorkerRules.FindError(Topics, MaxConcurrency, RetryDelays.Append(DrainTimeout), OutageGracePeriod)
+        _ => WorkerRules.FindError(Topics, MaxConcurrency, Delays.Append(DrainTimeout), OutageGracePeriod)
             ?? WorkerRules.FindError(HandlerTimeout),
     };
 }

@@ -21,7 +21,7 @@ internal sealed record UsableTopics(RetryTopics Wanted, IReadOnlySet<string> Nam
     /// the last earlier one. It returns null if the worker can use none.</summary>
     public string? NearestRetryTopic(string source, int number)
     {
-        int count = Wanted.Options.RetryDelays.Count;
+        int count = Wanted.Options.Delays.Count;
         IEnumerable<int> later = Enumerable.Range(number, count - number + 1);
         IEnumerable<int> earlier = Enumerable.Range(1, number - 1).Reverse();
         return later.Concat(earlier).Select(it => RetryNames.RetryTopic(source, Wanted.Group, it))

@@ -1,9 +1,7 @@
-using System.ComponentModel;
 using System.Threading.RateLimiting;
 using KRaftSharp.Client.Configuration;
 using KRaftSharp.Client.Consumer;
 using KRaftSharp.Client.Network;
-using Microsoft.Extensions.Configuration;
 
 namespace KRaftSharp.Client.Hosting;
 
@@ -11,6 +9,7 @@ namespace KRaftSharp.Client.Hosting;
 public sealed class ResilientConsumerOptions
 {
     private ConsumerOptions _consumer = null!;
+    private readonly TimeSpan[]? _delays;
 
     /// <summary>The options of the service's consumer, with a group id. The service commits finished records at
     /// <see cref="ConsumerOptions.AutoCommitInterval"/>, even if automatic commits are disabled.</summary>
@@ -20,19 +19,9 @@ public sealed class ResilientConsumerOptions
     public required IReadOnlyList<string> Topics { get; init; }
 
     /// <summary>The delay before each retry, up to 24 days. A record with a key waits in its place, and retry N of any
-    /// other record uses the topic <c>TOPIC.GROUP.retry-N</c>. Default: 5 s, 1 minute, 10 minutes.</summary>
-    [ConfigurationKeyName(nameof(RetryDelays) + "InCode")]
-    public IReadOnlyList<TimeSpan> RetryDelays
-    {
-        get => ConfiguredRetryDelays ?? field ?? WorkerRules.RetryDelays;
-        init;
-    }
-
-    /// <summary>Takes <see cref="RetryDelays"/> from .NET's configuration binder, which would append them to a list
-    /// that has a default.</summary>
-    [ConfigurationKeyName(nameof(RetryDelays))]
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public TimeSpan[]? ConfiguredRetryDelays { get; init; }
+    /// other record uses the topic <c>TOPIC.GROUP.retry-N</c>. Default: null, for 5 s, 1 minute and 10 minutes.
+    /// </summary>
+    public IEnumerable<TimeSpan>? RetryDelays { get => _delays; init => _delays = value?.ToArray(); }
 
     /// <summary>One topic for all dead letters. Default: null, for <c>TOPIC.GROUP.dlq</c>.</summary>
     public string? DeadLetterTopic { get; init; }
@@ -72,6 +61,9 @@ public sealed class ResilientConsumerOptions
     /// with a transient error of a database counts as bad if others succeed, and any other in any case. Default: 30 s.
     /// </summary>
     public TimeSpan OutageGracePeriod { get; init; } = WorkerRules.OutageGracePeriod;
+
+    // The property itself has no default, because .NET's configuration binder would append to it.
+    internal IReadOnlyList<TimeSpan> Delays => _delays ?? WorkerRules.RetryDelays;
 
     internal IInbox? Inbox { get; private set; }
 
@@ -119,7 +111,7 @@ public sealed class ResilientConsumerOptions
         { MaxPendingBytes: < 1 } => "MaxPendingBytes must be at least 1",
         _ when Topics?.Contains(DeadLetterTopic) == true && DeadLetterTopic is not null =>
             "DeadLetterTopic must not be one of Topics: records would loop",
-        _ => WorkerRules.FindError(Topics, MaxConcurrency, RetryDelays.Append(DrainTimeout), OutageGracePeriod)
+        _ => WorkerRules.FindError(Topics, MaxConcurrency, Delays.Append(DrainTimeout), OutageGracePeriod)
             ?? WorkerRules.FindError(HandlerTimeout),
     };
 

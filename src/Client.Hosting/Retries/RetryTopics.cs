@@ -43,7 +43,7 @@ internal sealed class RetryTopics
 
     private void AddStagesOf(string source)
     {
-        IReadOnlyList<TimeSpan> delays = Options.RetryDelays;
+        IReadOnlyList<TimeSpan> delays = Options.Delays;
         string deadLetters = Options.DeadLetterTopic ?? $"{PrefixOf(source)}dlq";
         string[] chain = [source, .. delays.Select((_, i) => RetryNames.RetryTopic(source, Group, i + 1)), deadLetters];
         RetryStage? following = null;

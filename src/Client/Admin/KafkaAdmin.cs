@@ -81,7 +81,7 @@ public sealed class KafkaAdmin : IAsyncDisposable, IDisposable
     /// <exception cref="ArgumentException">The options are invalid.</exception>
     public static KafkaAdmin Create(ClientOptions options) => Create(options, SocketRuntime.Create(options));
 
-    public static KafkaAdmin Create(ClientOptions options, ClientRuntime runtime)
+    internal static KafkaAdmin Create(ClientOptions options, ClientRuntime runtime)
     {
         options.Validate();
         return new KafkaAdmin(options, runtime);

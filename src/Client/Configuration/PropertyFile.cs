@@ -3,7 +3,7 @@ using KRaftSharp.Protocol.Properties;
 namespace KRaftSharp.Client.Configuration;
 
 /// <summary>A parser for Java <c>.properties</c> files.</summary>
-public static class PropertyFile
+internal static class PropertyFile
 {
     /// <summary>Returns the keys and values. For a duplicate key, the last value wins.</summary>
     /// <remarks>Comments begin with # or !. A trailing backslash continues a line. The escapes are \t \n \r \f \uXXXX

@@ -127,7 +127,7 @@ public sealed record ConsumerOptions : ClientOptions
     internal bool ExpectsOffsetStore { get; init; }
 
     /// <summary>Creates default options with the cluster, login and timeouts of another client.</summary>
-    public static ConsumerOptions FromClient(ClientOptions shared) => new(shared);
+    internal static ConsumerOptions FromClient(ClientOptions shared) => new(shared);
 
     /// <summary>Creates options from Kafka's consumer properties, with Kafka's keys, units and errors. The
     /// defaults are Kafka's too, except for <c>isolation.level</c>.</summary>
@@ -146,7 +146,7 @@ public sealed record ConsumerOptions : ClientOptions
     }
 
     /// <summary>Returns a copy with these assignors, unless the application has set its own.</summary>
-    public ConsumerOptions WithDefaultAssignors(IReadOnlyList<IPartitionAssignor> assignors) =>
+    internal ConsumerOptions WithDefaultAssignors(IReadOnlyList<IPartitionAssignor> assignors) =>
         this with { Assignors = ConfiguredAssignors ?? assignors };
 
     internal MembershipOptions ToMembership(Prng random) => new(this, random)

@@ -79,7 +79,7 @@ public sealed class ConsumerRecord
     internal (string? Parent, string? State) Trace => (LastHeader("traceparent"), LastHeader("tracestate"));
 
     /// <summary>Returns a copy with another timestamp, in Unix milliseconds. It shares the bytes.</summary>
-    public ConsumerRecord WithTimestamp(long timestampMs)
+    internal ConsumerRecord WithTimestamp(long timestampMs)
     {
         var copy = (ConsumerRecord)MemberwiseClone();
         copy.TimestampMs = timestampMs;
@@ -87,7 +87,7 @@ public sealed class ConsumerRecord
     }
 
     /// <summary>Returns a copy with another <see cref="DeliveryCount"/>. It shares the bytes.</summary>
-    public ConsumerRecord WithDeliveryCount(int deliveryCount)
+    internal ConsumerRecord WithDeliveryCount(int deliveryCount)
     {
         var copy = (ConsumerRecord)MemberwiseClone();
         copy.DeliveryCount = deliveryCount;

@@ -40,7 +40,7 @@ public static class DeadLetterHeaders
     public static string? Read(ConsumerRecord record, string name) => record.LastHeader(name);
 
     /// <summary>Returns the value of <see cref="Timestamp"/>, or null if it is missing or not a time.</summary>
-    public static long? ReadTimestamp(ConsumerRecord record) =>
+    internal static long? ReadTimestamp(ConsumerRecord record) =>
         long.TryParse(Read(record, Timestamp), NumberStyles.None, CultureInfo.InvariantCulture, out long time)
             ? time
             : null;
@@ -61,13 +61,13 @@ public static class DeadLetterHeaders
 
     /// <summary>Returns the headers of a record that is itself a dead letter, under other names. A copy of the record
     /// gets new ones, and <see cref="Original"/> gives these back.</summary>
-    public static IEnumerable<RecordHeader> Preserve(ConsumerRecord record) => record.Headers
+    internal static IEnumerable<RecordHeader> Preserve(ConsumerRecord record) => record.Headers
         .Where(header => header.Key.Span.StartsWith(Prefix))
         .Select(header => new RecordHeader((byte[])[.. PreservedPrefix, .. header.Key.Span], header.Value));
 
     /// <summary>Returns the headers of a record without those that describe its failure.</summary>
     /// <param name="keepsOrigin">True to keep the topic, partition, offset and timestamp.</param>
-    public static IEnumerable<RecordHeader> Strip(ConsumerRecord record, bool keepsOrigin) => record.Headers.Where(
+    internal static IEnumerable<RecordHeader> Strip(ConsumerRecord record, bool keepsOrigin) => record.Headers.Where(
         header => !header.Key.Span.StartsWith(Prefix)
             || (keepsOrigin
                 && Encoding.UTF8.GetString(header.Key.Span) is Topic or TopicId or Partition or Offset or Timestamp));

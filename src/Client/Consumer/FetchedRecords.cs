@@ -24,7 +24,7 @@ public sealed class FetchedRecords : IDisposable
     /// <param name="accept">Returns false to read this record and the rest of its partition again in a later poll.
     /// </param>
     /// <exception cref="KafkaException">A batch is corrupt. The records that were not accepted are rewound.</exception>
-    public void CopyWhile(Func<ConsumerRecord, bool> accept)
+    internal void CopyWhile(Func<ConsumerRecord, bool> accept)
     {
         for (int i = 0; i < Partitions.Count; i++)
         {
@@ -67,9 +67,6 @@ public sealed class FetchedRecords : IDisposable
 
         return records;
     }
-
-    /// <summary>An alias of <see cref="Rewind"/>.</summary>
-    public void TakeBack() => Rewind();
 
     public void Dispose()
     {

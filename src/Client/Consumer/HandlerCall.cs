@@ -4,7 +4,7 @@ namespace KRaftSharp.Client.Consumer;
 public sealed class HandlerCall
 {
     /// <summary>A first attempt without a deadline.</summary>
-    public static HandlerCall First { get; } = new();
+    internal static HandlerCall First { get; } = new();
 
     /// <summary>The number of the attempt, as <c>OnErrorAsync</c> gets it if this call fails. The first is 1.</summary>
     public int Attempt { get; init; } = 1;

@@ -95,7 +95,7 @@ public sealed class KafkaConsumer : IAsyncDisposable, IDisposable
     /// <exception cref="ArgumentException">The options are invalid.</exception>
     public static KafkaConsumer Create(ConsumerOptions options) => Create(options, SocketRuntime.Create(options));
 
-    public static KafkaConsumer Create(ConsumerOptions options, ClientRuntime runtime)
+    internal static KafkaConsumer Create(ConsumerOptions options, ClientRuntime runtime)
     {
         options.Validate();
         return new KafkaConsumer(options, runtime);
@@ -152,7 +152,7 @@ public sealed class KafkaConsumer : IAsyncDisposable, IDisposable
 
     /// <summary>Selects the topics to which <see cref="OffsetReset.Earliest"/> applies, whatever the options say.
     /// A partition with a valid committed offset still continues there.</summary>
-    public void ReadFromBeginning(Predicate<string> topics) => _assignment.IsReadFromBeginning = topics;
+    internal void ReadFromBeginning(Predicate<string> topics) => _assignment.IsReadFromBeginning = topics;
 
     /// <summary>Sets the offset of the next record to read.</summary>
     /// <exception cref="InvalidOperationException">The partition is not assigned.</exception>
@@ -324,7 +324,8 @@ public sealed class KafkaConsumer : IAsyncDisposable, IDisposable
 
     /// <summary>Returns the positions of some partitions. Those that are not assigned, or whose position is not known
     /// yet, are omitted.</summary>
-    public IReadOnlyDictionary<TopicPartition, OffsetAndMetadata> PositionsOf(IEnumerable<TopicPartition> partitions) =>
+    internal IReadOnlyDictionary<TopicPartition, OffsetAndMetadata> PositionsOf(
+        IEnumerable<TopicPartition> partitions) =>
         GroupCommits.PositionsOf(partitions.Distinct().Select(_assignment.Find).OfType<AssignedPartitionState>());
 
     /// <summary>Returns the log start offset of each partition.</summary>

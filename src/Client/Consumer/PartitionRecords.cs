@@ -27,7 +27,7 @@ public sealed class PartitionRecords
         Open?.Buffer.Share();
         FirstOffset = firstOffset;
         NextOffset = nextOffset;
-        LastEpoch = lastEpoch;
+        LeaderEpoch = lastEpoch;
     }
 
     public TopicPartition Partition => _part.State.Partition;
@@ -35,7 +35,7 @@ public sealed class PartitionRecords
     /// <summary>The raw record batches; the last one can be incomplete. They can extend beyond
     /// <see cref="FirstOffset"/> and <see cref="NextOffset"/>, and can include aborted records.</summary>
     /// <exception cref="ObjectDisposedException">The poll result is disposed.</exception>
-    public ReadOnlyMemory<byte> Batches => _isReleased
+    internal ReadOnlyMemory<byte> Batches => _isReleased
         ? throw new ObjectDisposedException(
             nameof(FetchedRecords), "the poll result is disposed; to keep its records, call ToRecords before that")
         : _batches;
@@ -47,7 +47,7 @@ public sealed class PartitionRecords
     public long NextOffset { get; }
 
     /// <summary>The leader epoch that the last batch was written in.</summary>
-    public int LastEpoch { get; }
+    public int LeaderEpoch { get; }
 
     /// <summary>The high watermark at the time of the fetch.</summary>
     public long HighWatermark => _part.HighWatermark;
@@ -72,7 +72,7 @@ public sealed class PartitionRecords
     /// <exception cref="ObjectDisposedException">The poll result is disposed.</exception>
     public PartitionRecordEnumerator GetEnumerator() => new(this);
 
-    internal ConsumerRecord Copy(RecordView record) => new(Partition, record, LastEpoch) { TopicId = _part.TopicId };
+    internal ConsumerRecord Copy(RecordView record) => new(Partition, record, LeaderEpoch) { TopicId = _part.TopicId };
 
     /// <summary>Makes a later poll return the records from this offset on, unless there was a seek.</summary>
     internal void RewindTo(long offset)

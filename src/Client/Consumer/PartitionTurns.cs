@@ -50,7 +50,7 @@ internal sealed class PartitionTurns(FetchBudget budget)
         _order.RemoveRange(0, served);
 
         // The positions move last, so that none has moved if making a slice has thrown for lack of memory.
-        slices.ForEach(static slice => slice.State.AdvancePosition(slice.NextOffset, slice.LastEpoch));
+        slices.ForEach(static slice => slice.State.AdvancePosition(slice.NextOffset, slice.LeaderEpoch));
         return new FetchedRecords(slices);
     }
 

@@ -18,7 +18,7 @@ internal sealed class RecordCursor
         _partitions = fetched.Partitions;
         foreach (PartitionRecords partition in _partitions.Where(static partition => partition.IsCurrent))
         {
-            partition.State.AdvancePosition(partition.FirstOffset, partition.LastEpoch);
+            partition.State.AdvancePosition(partition.FirstOffset, partition.LeaderEpoch);
         }
     }
 
@@ -33,7 +33,7 @@ internal sealed class RecordCursor
                 if (_records.TryDequeue(out ConsumerRecord? record))
                 {
                     _position = record.Offset + 1;
-                    open.State.AdvancePosition(_position, open.LastEpoch);
+                    open.State.AdvancePosition(_position, open.LeaderEpoch);
                     open.State.InHandFrom = record.Offset;
                     return record;
                 }
@@ -44,7 +44,7 @@ internal sealed class RecordCursor
                     throw _failure;
                 }
 
-                open.State.AdvancePosition(open.NextOffset, open.LastEpoch);
+                open.State.AdvancePosition(open.NextOffset, open.LeaderEpoch);
             }
 
             if (_next == _partitions.Count)

@@ -4,7 +4,7 @@ using System.Text;
 namespace KRaftSharp.Client.Consumer;
 
 /// <summary>The names under which the workers of KRaftSharp.Client.Hosting keep the records that have failed.</summary>
-public static class RetryNames
+internal static class RetryNames
 {
     /// <summary>Returns <c>TOPIC.GROUP.</c>, with which the names of the retry and dead letter topics begin. If the
     /// group has characters that a topic cannot have, they become dashes, and a hash of the group follows.</summary>

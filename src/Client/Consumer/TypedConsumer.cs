@@ -29,7 +29,7 @@ public sealed class TypedConsumer<TKey, TValue>
         ConsumerRecord record, CancellationToken cancellation = default) =>
         _deserializer.DeserializeAsync(record, cancellation);
 
-    /// <inheritdoc cref="ConsumerStreams.ConsumeAsync"/>
+    /// <inheritdoc cref="KafkaConsumerExtensions.ConsumeAsync"/>
     /// <exception cref="RecordDeserializationException">A deserializer failed, which counts like a failed handler.
     /// </exception>
     public Task ConsumeAsync(
@@ -37,7 +37,7 @@ public sealed class TypedConsumer<TKey, TValue>
         CancellationToken cancellation = default) =>
         _consumer.ConsumeAsync(_deserializer.Before(handler), cancellation);
 
-    /// <summary>Streams single records, like <see cref="ConsumerStreams.ReadAsync"/>.</summary>
+    /// <summary>Streams single records, like <see cref="KafkaConsumerExtensions.ReadAsync"/>.</summary>
     /// <exception cref="RecordDeserializationException">A deserializer failed; the position stays at the
     /// record.</exception>
     public IAsyncEnumerable<TypedRecord<TKey, TValue>> ReadAsync(CancellationToken cancellation = default) =>

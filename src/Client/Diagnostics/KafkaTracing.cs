@@ -38,7 +38,7 @@ public static class KafkaTracing
     /// <summary>Returns the attributes that OpenTelemetry specifies for the processing of a topic's records, as for the
     /// metric <c>messaging.process.duration</c>.</summary>
     /// <param name="options">The options of the consumer that reads the topic.</param>
-    public static TagList ProcessTags(ClientOptions options, string? group, string topic) =>
+    internal static TagList ProcessTags(ClientOptions options, string? group, string topic) =>
         new MessagingTelemetry(options.TelemetryId, options.ParseBootstrap()[0], group)
             .Tags(MessagingTelemetry.Process, topic);
 

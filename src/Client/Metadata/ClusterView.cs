@@ -8,7 +8,7 @@ namespace KRaftSharp.Client.Metadata;
 /// <param name="ControllerId">A broker that accepts controller requests; -1 if unknown.</param>
 /// <param name="Brokers">The brokers, by node id.</param>
 /// <param name="Topics">The topics, by name.</param>
-public sealed record ClusterView(
+internal sealed record ClusterView(
     string? ClusterId,
     int ControllerId,
     ImmutableDictionary<int, BrokerNode> Brokers,

@@ -3,7 +3,7 @@ using KRaftSharp.Protocol;
 namespace KRaftSharp.Client.Network;
 
 /// <summary>The result of a request. Byte fields of the message use a pooled buffer until this is disposed.</summary>
-public sealed class BrokerResponse(
+internal sealed class BrokerResponse(
     ResponseStatus status, IApiMessage? message, short version, string? reason, IDisposable? buffer) : IDisposable
 {
     private IDisposable? _buffer = buffer;
@@ -19,9 +19,6 @@ public sealed class BrokerResponse(
     /// <summary>True when the next response is already buffered and also completes inline. A handler can wait for it
     /// and process both together.</summary>
     public bool HasNextResponse { get; init; }
-
-    /// <summary>An alias of <see cref="HasNextResponse"/>.</summary>
-    public bool HasFollower { get => HasNextResponse; init => HasNextResponse = value; }
 
     /// <summary>The description of the failure; null on success.</summary>
     public string? Reason => reason;

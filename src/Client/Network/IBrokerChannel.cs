@@ -3,7 +3,7 @@ using KRaftSharp.Protocol;
 namespace KRaftSharp.Client.Network;
 
 /// <summary>A connection to one broker. Requests are pipelined, and responses arrive in order.</summary>
-public interface IBrokerChannel : IAsyncDisposable
+internal interface IBrokerChannel : IAsyncDisposable
 {
     BrokerAddress Address { get; }
 

@@ -1,7 +1,7 @@
 namespace KRaftSharp.Client.Network;
 
 /// <summary>The transport-level result of a request.</summary>
-public enum ResponseStatus
+internal enum ResponseStatus
 {
     Ok,
 

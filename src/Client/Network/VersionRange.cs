@@ -1,7 +1,7 @@
 namespace KRaftSharp.Client.Network;
 
 /// <summary>The inclusive range of API versions that a caller can use.</summary>
-public readonly record struct VersionRange(short Lowest, short Highest)
+internal readonly record struct VersionRange(short Lowest, short Highest)
 {
     /// <summary>All stable versions that this library supports.</summary>
     public static VersionRange All => new(0, short.MaxValue);

@@ -63,7 +63,7 @@ public sealed class KafkaProducer : IAsyncDisposable, IDisposable
     public ProducerOptions Options => _options;
 
     /// <summary>The clock of the producer's timeouts and timestamps.</summary>
-    public TimeProvider Time => _runtime.Time;
+    internal TimeProvider Time => _runtime.Time;
 
     internal SendFailures Failures { get; }
 
@@ -85,7 +85,7 @@ public sealed class KafkaProducer : IAsyncDisposable, IDisposable
     /// <exception cref="ArgumentException">The options are invalid.</exception>
     public static KafkaProducer Create(ProducerOptions options) => Create(options, SocketRuntime.Create(options));
 
-    public static KafkaProducer Create(ProducerOptions options, ClientRuntime runtime)
+    internal static KafkaProducer Create(ProducerOptions options, ClientRuntime runtime)
     {
         options.Validate();
         options.RequirePartitioner();

@@ -124,7 +124,7 @@ public sealed record ProducerOptions : ClientOptions
     }
 
     /// <summary>Creates default options with the cluster, login and timeouts of another client.</summary>
-    public static ProducerOptions FromClient(ClientOptions shared) => new(shared);
+    internal static ProducerOptions FromClient(ClientOptions shared) => new(shared);
 
     internal override TimeSpan CallTimeout => MaxBlock;
 

@@ -46,7 +46,7 @@ public sealed class TopicProducer<TKey, TValue>(
 
     /// <summary>Creates the serializers as the first send would, which registers their schemas. The task fails
     /// if the registry refuses one, and the next call or send then tries again.</summary>
-    public Task PrepareAsync() => GetWriterAsync();
+    internal Task PrepareAsync() => GetWriterAsync();
 
     /// <summary>Returns the record that a send would write. It waits only while a schema is being registered.</summary>
     internal async Task<ProducerRecord> SerializeAsync(OutgoingRecord<TKey, TValue> record)

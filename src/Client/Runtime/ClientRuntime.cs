@@ -10,7 +10,7 @@ namespace KRaftSharp.Client;
 /// <param name="Completion">The options of the tasks that callers await. Continuations normally run asynchronously, so
 /// that a blocking caller does not block the client. The simulator runs them inline.</param>
 /// <param name="Start">Starts a loop that runs until the client is closed.</param>
-public sealed record ClientRuntime(
+internal sealed record ClientRuntime(
     IConnector Connector,
     TimeProvider Time,
     ulong Seed,

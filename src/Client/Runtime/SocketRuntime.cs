@@ -1,7 +1,7 @@
 namespace KRaftSharp.Client.Network;
 
 /// <summary>Creates the production runtime: sockets, the system clock and the thread pool.</summary>
-public static class SocketRuntime
+internal static class SocketRuntime
 {
     public static ClientRuntime Create(ClientOptions options) => new(
         new SocketConnector(options),

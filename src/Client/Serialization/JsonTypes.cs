@@ -5,7 +5,7 @@ using System.Text.Json.Serialization.Metadata;
 namespace KRaftSharp.Client.Serialization;
 
 /// <summary>Finds the JSON contract of a type without a source-generated context.</summary>
-public static class JsonTypes
+internal static class JsonTypes
 {
     /// <summary>The warning of the methods that take <see cref="JsonSerializerOptions"/>.</summary>
     public const string UsesReflection = "It uses reflection. In a trimmed program, pass a JsonTypeInfo<T>.";

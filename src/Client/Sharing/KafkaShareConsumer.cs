@@ -116,7 +116,7 @@ public sealed class KafkaShareConsumer : IAsyncDisposable, IDisposable
     public static KafkaShareConsumer Create(ShareConsumerOptions options) =>
         Create(options, SocketRuntime.Create(options));
 
-    public static KafkaShareConsumer Create(ShareConsumerOptions options, ClientRuntime runtime)
+    internal static KafkaShareConsumer Create(ShareConsumerOptions options, ClientRuntime runtime)
     {
         options.Validate();
         return new KafkaShareConsumer(options, runtime);
@@ -166,7 +166,7 @@ public sealed class KafkaShareConsumer : IAsyncDisposable, IDisposable
     /// <remarks>It returns after <see cref="ShareConsumerOptions.FetchMaxWait"/> and a second at the latest.</remarks>
     /// <exception cref="InvalidOperationException">The mode is implicit.</exception>
     /// <exception cref="KafkaException">See <see cref="PollAsync"/>.</exception>
-    public ValueTask<IReadOnlyList<ConsumerRecord>> AcquireRemainingAsync(CancellationToken cancellation = default)
+    internal ValueTask<IReadOnlyList<ConsumerRecord>> AcquireRemainingAsync(CancellationToken cancellation = default)
     {
         RequireExplicit();
         TimeSpan timeout = _options.FetchMaxWait + TimeSpan.FromMilliseconds(ShareExchange.OverdueMs);
@@ -207,7 +207,7 @@ public sealed class KafkaShareConsumer : IAsyncDisposable, IDisposable
     /// <summary>Forgets an unacknowledged record if it has lost its lock, as at a change of its partition's leader, and
     /// the broker is sure to deliver it again. Call it before you begin late work on a record.</summary>
     /// <returns>True if the record is forgotten. Do not handle or acknowledge it then.</returns>
-    public bool ForgetIfLost(ConsumerRecord record)
+    internal bool ForgetIfLost(ConsumerRecord record)
     {
         lock (_gate)
         {

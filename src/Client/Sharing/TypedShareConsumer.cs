@@ -35,7 +35,7 @@ public sealed class TypedShareConsumer<TKey, TValue>
         ConsumerRecord record, CancellationToken cancellation = default) =>
         _deserializer.DeserializeAsync(record, cancellation);
 
-    /// <inheritdoc cref="ShareConsumerStreams.ConsumeAsync"/>
+    /// <inheritdoc cref="KafkaShareConsumerExtensions.ConsumeAsync"/>
     /// <exception cref="RecordDeserializationException">A deserializer failed, which counts like a failed handler.
     /// </exception>
     public Task ConsumeAsync(
@@ -43,7 +43,7 @@ public sealed class TypedShareConsumer<TKey, TValue>
         CancellationToken cancellation = default) =>
         _consumer.ConsumeAsync(_deserializer.Before(handler), cancellation);
 
-    /// <summary>Streams single records, like <see cref="ShareConsumerStreams.ReadAsync"/>.</summary>
+    /// <summary>Streams single records, like <see cref="KafkaShareConsumerExtensions.ReadAsync"/>.</summary>
     /// <exception cref="RecordDeserializationException">A deserializer failed. The record is released and redelivered
     /// up to the group's delivery limit.</exception>
     public IAsyncEnumerable<TypedRecord<TKey, TValue>> ReadAsync(CancellationToken cancellation = default) =>

@@ -100,7 +100,7 @@ internal static class GroupReads
     {
         bool asksClassic = groups.Any(group => group.Type == GroupType.Classic)
             && (await admin.Cluster.DescribeApisAsync(cancellation))
-                .Any(api => api is { Key: ApiKey.ConsumerGroupHeartbeat, Highest: >= 1 });
+                .Any(api => api is { Key: ApiKey.ConsumerGroupHeartbeat, MaxVersion: >= 1 });
         return Array.FindAll(
             groups, group => group.Type == GroupType.Classic ? asksClassic : group.Type != GroupType.Unknown);
     }

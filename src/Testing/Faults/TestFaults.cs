@@ -21,9 +21,6 @@ public sealed class TestFaults
     internal TestFaults(Deadline deadline, string plainClientId) =>
         (_deadline, _plainClientId) = (deadline, plainClientId);
 
-    /// <summary>An alias of <see cref="InjectedCount"/>.</summary>
-    public int Met => InjectedCount;
-
     /// <summary>The number of requests that have matched any fault.</summary>
     public int InjectedCount => (int)Math.Min(List.Hits, int.MaxValue);
 
@@ -89,9 +86,6 @@ public sealed class TestFaults
     /// <summary>Closes the connection instead of executing the next requests of an API.</summary>
     public IDisposable DropRequest(ApiKey api, int times = 1, int? nodeId = null) =>
         Add(new(FaultEffect.DropRequest), api, times, nodeId);
-
-    /// <summary>An alias of <see cref="DropResponse"/>.</summary>
-    public IDisposable DropAnswer(ApiKey api, int times = 1, int? nodeId = null) => DropResponse(api, times, nodeId);
 
     /// <summary>Executes the next requests of an API, then closes the connection before the response.</summary>
     public IDisposable DropResponse(ApiKey api, int times = 1, int? nodeId = null) =>

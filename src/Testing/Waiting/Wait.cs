@@ -7,9 +7,6 @@ public static class Wait
 {
     internal static readonly TimeSpan MaxPollInterval = TimeSpan.FromMilliseconds(20);
 
-    /// <summary>An alias of <see cref="Timeout"/>.</summary>
-    public static TimeSpan Patience => Timeout;
-
     /// <summary>The timeout of a wait: 60 s, which is enough even on a busy machine.</summary>
     public static TimeSpan Timeout { get; } = TimeSpan.FromSeconds(60);
 

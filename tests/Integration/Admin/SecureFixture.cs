@@ -55,7 +55,7 @@ public sealed class SecureFixture : IAsyncLifetime
     {
         SocketsHttpHandler handler = new() { UseProxy = false, MaxResponseDrainSize = 0 };
         handler.SslOptions.CertificateChainPolicy =
-            CertificateTrust.PolicyOf([X509Certificate2.CreateFromPem(Cluster.Security.AuthorityPem)]);
+            CertificateTrust.PolicyOf([X509Certificate2.CreateFromPem(Cluster.Security.CaCertificatePem)]);
         handler.SslOptions.ClientCertificateContext = identity is var (certificate, key)
             ? SslStreamCertificateContext.Create(X509Certificate2.CreateFromPem(certificate, key), null, offline: true)
             : null;

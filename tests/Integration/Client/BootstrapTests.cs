@@ -117,10 +117,10 @@ public sealed class BootstrapTests
             KafkaConsumer.Create(new() { BootstrapServers = servers, OffsetReset = OffsetReset.Earliest }), log);
         await worker.StartAsync(CancellationToken.None);
 
-        Assert.Contains("refused", await log.Task.WaitAsync(Wait.Patience));
+        Assert.Contains("refused", await log.Task.WaitAsync(Wait.Timeout));
         await cluster.Nodes[0].StartAsync();
         await calls;
-        await worker.Handled.Task.WaitAsync(Wait.Patience);
+        await worker.Handled.Task.WaitAsync(Wait.Timeout);
         await worker.StopAsync(CancellationToken.None);
     }
 
@@ -144,7 +144,7 @@ public sealed class BootstrapTests
 
         foreach (Task call in calls)
         {
-            KafkaException error = await Assert.ThrowsAsync<KafkaException>(() => call.WaitAsync(Wait.Patience));
+            KafkaException error = await Assert.ThrowsAsync<KafkaException>(() => call.WaitAsync(Wait.Timeout));
             Assert.All(servers.Split(',').Append(reason), text => Assert.Contains(text, error.Message));
         }
 

@@ -36,7 +36,7 @@ public sealed class GroupTests
             new() { BootstrapServers = options.BootstrapServers });
         ConcurrentDictionary<string, int> read = new();
         using CancellationTokenSource first = new();
-        using CancellationTokenSource others = new(3 * Wait.Patience);
+        using CancellationTokenSource others = new(3 * Wait.Timeout);
 
         Task one = ReadAsync(options, read, first.Token);
         Task two = ReadAsync(options, read, others.Token);
@@ -75,7 +75,7 @@ public sealed class GroupTests
             new() { BootstrapServers = options.BootstrapServers });
         await SendAsync(producer, 0, 100);
         List<string> read = [];
-        using CancellationTokenSource timeout = new(Wait.Patience);
+        using CancellationTokenSource timeout = new(Wait.Timeout);
 
         foreach (int max in (int[])[7, 30, 63])
         {

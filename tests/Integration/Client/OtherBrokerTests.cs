@@ -95,7 +95,7 @@ public sealed class OtherBrokerTests
 
     private static async Task CallAsync(BrokerSocketChannel channel)
     {
-        using BrokerResponse response = await channel.SendAsync(new MetadataRequest(), VersionRange.All, Wait.Patience);
+        using BrokerResponse response = await channel.SendAsync(new MetadataRequest(), VersionRange.All, Wait.Timeout);
         Assert.True(response.Status == ResponseStatus.Ok, response.Reason);
     }
 

@@ -34,7 +34,7 @@ public sealed class ShareConsumerTests : IAsyncLifetime
         await BeginAtTheStartAsync("g");
         await ProduceAsync(60);
         ConcurrentBag<string> read = [];
-        using CancellationTokenSource stop = new(3 * Wait.Patience);
+        using CancellationTokenSource stop = new(3 * Wait.Timeout);
         Task[] members =
         [
             .. Enumerable.Range(0, 2).Select(_ => ReadAsync(
@@ -92,7 +92,7 @@ public sealed class ShareConsumerTests : IAsyncLifetime
         await BeginAtTheStartAsync("g");
         await ProduceAsync(30);
         ConcurrentBag<string> read = [];
-        using CancellationTokenSource stop = new(3 * Wait.Patience);
+        using CancellationTokenSource stop = new(3 * Wait.Timeout);
         Task member = ReadAsync(Options("g") with { MaxPollRecords = 3 }, read, stop.Token);
         await Wait.UntilAsync(() => !read.IsEmpty);
 
@@ -112,7 +112,7 @@ public sealed class ShareConsumerTests : IAsyncLifetime
         await using KafkaShareConsumer consumer = _cluster.CreateShareConsumer(Options("g"));
         consumer.Subscribe(Topic);
         TypedShareConsumer<string?, int> numbers = new(consumer, Deserializers.Utf8, Deserializers.Int32);
-        using CancellationTokenSource timeout = new(Wait.Patience);
+        using CancellationTokenSource timeout = new(Wait.Timeout);
 
         for (int delivery = 1; delivery <= 2; delivery++)
         {
@@ -130,7 +130,7 @@ public sealed class ShareConsumerTests : IAsyncLifetime
         consumer.Subscribe(Topic);
 
         KafkaException error = await Assert.ThrowsAsync<KafkaException>(
-            async () => await consumer.PollAsync(Wait.Patience));
+            async () => await consumer.PollAsync(Wait.Timeout));
 
         Assert.Equal(ErrorCode.UnsupportedVersion, error.Code);
     }
@@ -139,7 +139,7 @@ public sealed class ShareConsumerTests : IAsyncLifetime
 
     private static async Task<IReadOnlyList<ConsumerRecord>> TakeAsync(KafkaShareConsumer consumer, int count)
     {
-        IReadOnlyList<ConsumerRecord> records = await consumer.PollAsync(Wait.Patience);
+        IReadOnlyList<ConsumerRecord> records = await consumer.PollAsync(Wait.Timeout);
         Assert.Equal(count, records.Count);
         return records;
     }

@@ -35,7 +35,7 @@ public sealed class DialerTests : IDisposable
             Connect = (asClient ? SocketLink.NewDialer(new("", 1), new ClientOptions()) : new Dialer("", 1)).Connect,
         };
 
-        using Socket socket = await dialer.DialAsync(default).WaitAsync(Wait.Patience);
+        using Socket socket = await dialer.DialAsync(default).WaitAsync(Wait.Timeout);
 
         Assert.Equal(_listener.LocalEndpoint, socket.RemoteEndPoint);
         Assert.Equal(1, socket.GetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive));
@@ -55,7 +55,7 @@ public sealed class DialerTests : IDisposable
                 : socket.ConnectAsync(target, cancellation),
         };
 
-        using Socket socket = await dialer.DialAsync(default).WaitAsync(Wait.Patience);
+        using Socket socket = await dialer.DialAsync(default).WaitAsync(Wait.Timeout);
 
         Assert.Equal(_listener.LocalEndpoint, socket.RemoteEndPoint);
     }

@@ -30,7 +30,7 @@ public sealed class OutgoingRequestTests
         {
             TaskCompletionSource<(RpcStatus, int)> done = new(TaskCreationOptions.RunContinuationsAsynchronously);
             channel.Send(
-                Produce(size), 10, Wait.Patience, response => done.SetResult((response.Status, response.Version)));
+                Produce(size), 10, Wait.Timeout, response => done.SetResult((response.Status, response.Version)));
             return done.Task;
         }
     }

@@ -26,7 +26,7 @@ public sealed class LagTests(RecordsNode node) : IDisposable
         Assert.Equal(6, lag.Total);
         Assert.Equal(
             [(0, 1, 5, 4), (1, null, 3, 2), (2, null, 0, 0)],
-            lag.Partitions.Select(one => (one.Partition.Partition, one.Committed, one.LogEnd, one.Lag)));
+            lag.Partitions.Select(one => (one.Partition.Partition, one.Committed, one.LogEndOffset, one.Lag)));
     }
 
     [Fact]

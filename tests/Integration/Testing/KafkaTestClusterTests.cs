@@ -94,12 +94,12 @@ public sealed class KafkaTestClusterTests
         await cluster.CreateTopicAsync("orders");
         cluster.Faults.Fail(ApiKey.Produce, ErrorCode.NotLeaderOrFollower, times: 2);
         cluster.Faults.DropRequest(ApiKey.Produce);
-        cluster.Faults.DropAnswer(ApiKey.Produce);
+        cluster.Faults.DropResponse(ApiKey.Produce);
         cluster.Faults.Delay(ApiKey.Produce, TimeSpan.FromMilliseconds(5), times: 1);
 
         await cluster.ProduceAsync("orders", null, "one");
 
-        Assert.Equal(5, cluster.Faults.Met);
+        Assert.Equal(5, cluster.Faults.InjectedCount);
         Assert.Equal([new TestRecord(0, 0, null, "one")], await cluster.ReadAllAsync("orders"));
     }
 

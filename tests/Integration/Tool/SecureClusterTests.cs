@@ -46,7 +46,7 @@ public sealed class SecureClusterTests(SecureFixture node) : IClassFixture<Secur
         }
 
         string folder = Directory.CreateTempSubdirectory().FullName;
-        await File.WriteAllTextAsync($"{folder}/1a2b3c4d.0", node.Cluster.Security.AuthorityPem);
+        await File.WriteAllTextAsync($"{folder}/1a2b3c4d.0", node.Cluster.Security.CaCertificatePem);
 
         ToolRun run = await RunAsync(node.Cluster, "topics list", config: config.Replace("DIR", folder));
 
@@ -58,7 +58,7 @@ public sealed class SecureClusterTests(SecureFixture node) : IClassFixture<Secur
     public async Task Certificates_IssuedTwice_KeepTheAuthorityAndLogIn()
     {
         string folder = Directory.CreateTempSubdirectory().FullName;
-        await File.WriteAllTextAsync($"{folder}/ca.pem", node.Cluster.Security.AuthorityPem);
+        await File.WriteAllTextAsync($"{folder}/ca.pem", node.Cluster.Security.CaCertificatePem);
         await File.WriteAllTextAsync($"{folder}/ca.key", node.Cluster.Secrets!.Authority.KeyPem);
         List<string> files = [];
         while (files.Count < 2)

@@ -49,7 +49,15 @@ public sealed class SnippetTests
         specificDiagnosticOptions: [new("CS1701", ReportDiagnostic.Suppress)]));
 
     [Fact]
-    public void Examples_OfAllPages_CompileWithoutWarnings()
+    public void Examples_OfAllPages_CompileWithoutWarnings() => AssertExamplesCompile(References);
+
+    /// <summary>Returns the references of the examples, with other assemblies in the place of ours.</summary>
+    /// <param name="replaced">The names of the assemblies to leave out, without their extension.</param>
+    internal static MetadataReference[] ReferencesWith(
+        IEnumerable<MetadataReference> others, IEnumerable<string> replaced) =>
+        [.. References.ExceptBy(replaced, it => Path.GetFileNameWithoutExtension(it.Display)), .. others];
+
+    internal static void AssertExamplesCompile(MetadataReference[] references)
     {
         string[] paths =
         [
@@ -66,7 +74,8 @@ public sealed class SnippetTests
                from block in blocks.Index()
                where !IsExcerpt(block.Item)
                let continues = block.Item.StartsWith(Continuation, StringComparison.Ordinal)
-               from problem in ProjectOf(continues ? [blocks[0], block.Item] : [block.Item]).GetDiagnostics()
+               from problem in ProjectOf(continues ? [blocks[0], block.Item] : [block.Item])
+                   .WithReferences(references).GetDiagnostics()
                where problem.Severity >= DiagnosticSeverity.Warning
                select $"{path}, example {block.Index + 1}: {problem}",
         ];

@@ -120,7 +120,7 @@ internal sealed class MemberGroup(GroupClient client, string bootstrap, string n
         try
         {
             IEnumerable<TopicPartition> all = Enumerable.Range(0, Partitions).Select(i => new TopicPartition(name, i));
-            return reader.Committed(all, Wait.Patience).Sum(offset => Math.Max(0, offset.Offset.Value));
+            return reader.Committed(all, Wait.Timeout).Sum(offset => Math.Max(0, offset.Offset.Value));
         }
         catch (KafkaException error) when (error.Error.Code is ErrorCode.NotCoordinatorForGroup
             or ErrorCode.GroupLoadInProgress or ErrorCode.GroupCoordinatorNotAvailable)

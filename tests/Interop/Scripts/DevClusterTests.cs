@@ -1,9 +1,9 @@
 using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
-using KRaftSharp.Client.Configuration;
 using KRaftSharp.Client.Producer;
 using KRaftSharp.Client.SchemaRegistry;
+using KRaftSharp.Protocol.Properties;
 using KRaftSharp.Testing;
 using KRaftSharp.Tests.Interop.Cluster;
 
@@ -134,7 +134,7 @@ public sealed class DevClusterTests : IAsyncLifetime
         Assert.Contains($"File.ReadAllText(\"{file}\")", output, StringComparison.Ordinal);
         Assert.Contains($"Urls = \"{url}\",\n    Credentials = new(\"alice\", \"{password}\")", output);
         await using KafkaProducer producer = KafkaProducer.Create(
-            ProducerOptions.FromProperties(PropertyFile.Parse(await File.ReadAllTextAsync(file))));
+            ProducerOptions.FromProperties(PropertyText.Parse(await File.ReadAllTextAsync(file))));
         Assert.Equal(0, (await producer.SendAsync(new() { Topic = "demo", Value = "a"u8.ToArray() })).Offset);
         using SchemaRegistryClient registry = new(
             new SchemaRegistryOptions { Urls = url, Credentials = new("alice", password) });

@@ -298,7 +298,7 @@ public sealed class ConsoleClusterTests(ThreeNodes cluster, ConsoleFixture conso
         await page.SubmitAsync("bob", "main");
         await page.ShowsAsync("sasl.username=bob sasl.password=PASSWORD", "dialog");
         await page.ClickAsync("Done");
-        await CreateServiceUserAsync(page, secure.Security.AuthorityPem);
+        await CreateServiceUserAsync(page, secure.Security.CaCertificatePem);
         await page.GoAsync("security/acls");
         await page.BeginAsync("Create ACL", "Principal", "bob", "Resource name", "shared");
         await page.SubmitAsync("User:bobALLOWREAD", "main");

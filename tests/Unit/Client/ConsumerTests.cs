@@ -151,7 +151,7 @@ public sealed class ConsumerTests
 
         using (FetchedRecords fetched = await consumer.PollAsync(WaitLimit))
         {
-            fetched.TakeBack();
+            fetched.Rewind();
             Assert.Equal(3, consumer.Position(First));
         }
 
@@ -159,7 +159,7 @@ public sealed class ConsumerTests
         {
             Assert.Equal(3, fetched.Partitions[0].FirstOffset);
             consumer.Seek(First, 7);
-            fetched.TakeBack();
+            fetched.Rewind();
         }
 
         Assert.Equal(cluster.Partitions[0].Values[7..], (await ReadAsync(consumer, 2))[First]);

@@ -59,13 +59,14 @@ internal sealed class ApiVersionsTool : KafkaCommand
     private static string Describe(ApiRange api)
     {
         ApiInfo? known = ApiTable.Get(api.Key);
-        string versions = api.Lowest == api.Highest ? $"{api.Lowest}" : $"{api.Lowest} to {api.Highest}";
+        string versions =
+            api.MinVersion == api.MaxVersion ? $"{api.MinVersion}" : $"{api.MinVersion} to {api.MaxVersion}";
         return $"{known?.Name ?? "UNKNOWN"}({(int)api.Key}): {versions}" + known switch
         {
             null => "",
-            _ when known.LatestUnstable < api.Lowest => " [unusable: node too new]",
-            _ when known.LowestVersion > api.Highest => " [unusable: node too old]",
-            _ => $" [usable: {Math.Min(known.LatestUnstable, api.Highest)}]",
+            _ when known.LatestUnstable < api.MinVersion => " [unusable: node too new]",
+            _ when known.LowestVersion > api.MaxVersion => " [unusable: node too old]",
+            _ => $" [usable: {Math.Min(known.LatestUnstable, api.MaxVersion)}]",
         };
     }
 }

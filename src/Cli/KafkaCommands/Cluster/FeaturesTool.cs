@@ -60,8 +60,8 @@ internal sealed class FeaturesTool : KafkaCommand
         foreach ((string name, FeatureRange range) in features.Supported.OrderBy(x => x.Key, StringComparer.Ordinal))
         {
             short level = features.Finalized.GetValueOrDefault(name);
-            Print($"Feature: {name,-40}  SupportedMinVersion: {FeatureLevels.LevelName(name, range.Lowest),-15}  "
-                + $"SupportedMaxVersion: {FeatureLevels.LevelName(name, range.Highest),-15}  "
+            Print($"Feature: {name,-40}  SupportedMinVersion: {FeatureLevels.LevelName(name, range.MinVersion),-15}  "
+                + $"SupportedMaxVersion: {FeatureLevels.LevelName(name, range.MaxVersion),-15}  "
                 + $"FinalizedVersionLevel: {FeatureLevels.LevelName(name, level),-15}  "
                 + $"Epoch: {(features.Epoch < 0 ? "-" : features.Epoch)}");
         }

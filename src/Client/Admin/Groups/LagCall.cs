@@ -96,7 +96,7 @@ internal sealed class LagCall(AdminCalls calls, CancellationToken cancellation)
             {
                 Committed = offset < 0 ? null : offset,
                 LogStart = start,
-                LogEnd = OffsetOf(end),
+                LogEndOffset = OffsetOf(end),
                 Lag = IsShare && hasCommit
                     ? ofCoordinator
                     : PartitionLag.Between(hasCommit ? offset : start, OffsetOf(end)),

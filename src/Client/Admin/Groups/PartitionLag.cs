@@ -11,7 +11,7 @@ public sealed class PartitionLag
     public long? Committed { get; internal init; }
 
     /// <summary>The partition's high watermark; null if it cannot be read, as without a leader.</summary>
-    public long? LogEnd { get; internal init; }
+    public long? LogEndOffset { get; internal init; }
 
     /// <summary>The offsets that the group has yet to process; null if that is unknown. Without a commit, these are
     /// all that the partition has, although a consumer that starts at the end skips them.</summary>

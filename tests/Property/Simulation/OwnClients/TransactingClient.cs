@@ -152,7 +152,7 @@ internal sealed class TransactingClient(
         Doing = $"aborts {transaction}";
         await RepeatAsync(() => producer.AbortTransactionAsync());
         transaction.Abort();
-        fetched?.TakeBack();
+        fetched?.Rewind();
     }
 
     private IEnumerable<string> Contents(string attempt, FetchedRecords? fetched)

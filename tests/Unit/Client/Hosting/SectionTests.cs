@@ -76,7 +76,7 @@ public sealed class SectionTests
             (SecurityProtocol.SaslSsl, SaslMechanism.ScramSha512, "a,b", false),
             (near.SecurityProtocol, near.Sasl!.Mechanism, near.Sasl.Password, near.Tls.VerifyHostName));
         Assert.Equal(["a", "b"], own.Topics);
-        Assert.Empty(own.RetryDelays);
+        Assert.Empty(own.Delays);
         Assert.Equal("far:1", apart.BootstrapServers);
         Assert.Null(apart.Sasl);
     }
@@ -108,12 +108,12 @@ public sealed class SectionTests
             .Get<ResilientConsumerOptions>()!;
         ResilientConsumerOptions unset = Json("""{"Consumer":{"GroupId":"g"}}""").Get<ResilientConsumerOptions>()!;
 
-        Assert.Equal([1, 2], set.RetryDelays.Select(delay => delay.TotalSeconds));
+        Assert.Equal([1, 2], set.Delays.Select(delay => delay.TotalSeconds));
         Assert.Equal([PartitionAssignors.Sticky], set.Consumer.Assignors);
-        Assert.Equal([5, 60, 600], unset.RetryDelays.Select(delay => delay.TotalSeconds));
+        Assert.Equal([5, 60, 600], unset.Delays.Select(delay => delay.TotalSeconds));
         Assert.Equal(new ConsumerOptions().Assignors, unset.Consumer.Assignors);
         Assert.Equal("Topics must name at least one topic", unset.FindError());
-        Assert.Empty(Json("""{"RetryDelays":[]}""").Get<ResilientConsumerOptions>()!.RetryDelays);
+        Assert.Empty(Json("""{"RetryDelays":[]}""").Get<ResilientConsumerOptions>()!.Delays);
     }
 
     [Theory]

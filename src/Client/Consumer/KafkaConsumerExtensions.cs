@@ -3,7 +3,7 @@ using System.Runtime.CompilerServices;
 namespace KRaftSharp.Client.Consumer;
 
 /// <summary>Reads a consumer's records in loops that run until they are cancelled.</summary>
-public static class ConsumerStreams
+public static class KafkaConsumerExtensions
 {
     // An empty poll is simply repeated, so the value is not critical.
     private static readonly TimeSpan PollTime = TimeSpan.FromSeconds(1);
@@ -27,7 +27,7 @@ public static class ConsumerStreams
         HandleAsync(BatchesAsync(consumer, hasHandler: true, cancellation), handler, cancellation);
 
     /// <summary>Handles the records of one poll like <see cref="ConsumeAsync"/>, and then returns.</summary>
-    public static Task ConsumeOnePollAsync(
+    internal static Task ConsumeOnePollAsync(
         this KafkaConsumer consumer, Func<ConsumerRecord, CancellationToken, ValueTask> handler, TimeSpan timeout,
         CancellationToken cancellation = default) =>
         HandleAsync(RecordsAsync(consumer, timeout, hasHandler: true, cancellation), handler, cancellation);
@@ -55,7 +55,7 @@ public static class ConsumerStreams
         RecordsAsync(consumer, onlyPoll: null, hasHandler: false, cancellation);
 
     /// <summary>Streams the records of one poll like <see cref="ReadAsync"/>, and then ends.</summary>
-    public static IAsyncEnumerable<ConsumerRecord> ReadOnePollAsync(
+    internal static IAsyncEnumerable<ConsumerRecord> ReadOnePollAsync(
         this KafkaConsumer consumer, TimeSpan timeout, CancellationToken cancellation = default) =>
         RecordsAsync(consumer, timeout, hasHandler: false, cancellation);
 

@@ -4,7 +4,7 @@ using KRaftSharp.Client.Consumer;
 namespace KRaftSharp.Client.Sharing;
 
 /// <summary>Reads a share consumer's records in loops that run until they are cancelled.</summary>
-public static class ShareConsumerStreams
+public static class KafkaShareConsumerExtensions
 {
     // An empty poll is simply repeated, so the value is not critical.
     private static readonly TimeSpan PollTime = TimeSpan.FromSeconds(1);
@@ -19,7 +19,7 @@ public static class ShareConsumerStreams
         CancellationToken cancellation = default)
     {
         ArgumentNullException.ThrowIfNull(handler);
-        return ConsumerStreams.HandleAsync(consumer.ReadAsync(cancellation), HandleAsync, cancellation);
+        return KafkaConsumerExtensions.HandleAsync(consumer.ReadAsync(cancellation), HandleAsync, cancellation);
 
         async ValueTask HandleAsync(ConsumerRecord record, CancellationToken stopping)
         {

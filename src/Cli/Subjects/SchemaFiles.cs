@@ -68,10 +68,6 @@ internal static class SchemaFiles
 
     private static SchemaDefinition Unwrap(string path, JsonMap saved, SchemaType? wanted)
     {
-        Usage.RejectIf(
-            saved.Map("ruleSet") is { Count: > 0 } || saved.Map("metadata") is { Count: > 0 },
-            $"{path} has a rule set or metadata, which would be lost; send the file to the registry's "
-            + "POST /subjects/SUBJECT/versions, or remove \"ruleSet\" and \"metadata\" from it");
         string? name = saved.String("schemaType") ?? saved.String("format");
         SchemaType type = name?.ToUpperInvariant() switch
         {
@@ -80,7 +76,17 @@ internal static class SchemaFiles
             _ => TypeOf(name) ?? throw new ArgumentException($"{path} has the unknown schema type '{name}'"),
         };
         Usage.RejectIf(type != (wanted ?? type), $"{path} needs --format {Formats[(int)type]}");
-        return new(type, saved.String("schema")!) { References = [.. (saved.List("references") ?? []).Select(Read)] };
+        return new(type, saved.String("schema")!)
+        {
+            References = [.. (saved.List("references") ?? []).Select(Read)],
+            RuleSet = Part("ruleSet") ?? Part("rule_set"),
+            Metadata = Part("metadata"),
+        };
+
+        // The registry's API has these parts as objects, and 'schemas show' as strings that contain JSON.
+        JsonMap? Part(string key) => saved.Get(key) is string text
+            ? ObjectOf(text) ?? throw new ArgumentException($"{path} has no JSON object in \"{key}\"")
+            : saved.Map(key);
 
         SchemaReference Read(object? reference) => reference switch
         {

@@ -27,6 +27,17 @@ public sealed class SchemaFilesTests : IDisposable
             schema.Type + string.Concat(schema.References.Select(one => $" {one.Name}={one.Subject}@{one.Version}")));
     }
 
+    [Theory]
+    [InlineData("{'schema':'S','ruleSet':{'domainRules':[]},'metadata':{'tags':{}}}")]
+    [InlineData(@"{'schema':'S','rule_set':'{\'domainRules\':[]}','metadata':'{\'tags\':{}}'}")]
+    public void Read_SavedSchema_KeepsItsRulesAndMetadata(string text)
+    {
+        SchemaDefinition schema = Read("a.json", text, null);
+
+        Assert.Equal("""{"domainRules":[]}""", schema.RuleSetText);
+        Assert.Equal("""{"tags":{}}""", schema.MetadataText);
+    }
+
     [Fact]
     public void Read_ReferenceOnTheCommandLine_ReplacesTheSavedOne() => Assert.Equal(
         [new("a", "new", -1), new("b", "old", 1)],
@@ -52,8 +63,7 @@ public sealed class SchemaFilesTests : IDisposable
     [InlineData("a.avsc", "{'type':'object'}", null, "use --format json-schema")]
     [InlineData("a.json", "{'schemaType':'PROTOBUF','schema':'S'}", "avro", "needs --format protobuf")]
     [InlineData("a.json", "{'schemaType':'XML','schema':'S'}", null, "unknown schema type")]
-    [InlineData("a.json", "{'schema':'S','ruleSet':{'domainRules':[]}}", null, "rule set")]
-    [InlineData("a.json", "{'schema':'S','metadata':{'tags':{}}}", null, "metadata")]
+    [InlineData("a.json", "{'schema':'S','rule_set':'cut'}", null, "no JSON object")]
     [InlineData("a.json", "{'schema':'S','references':[{}]}", null, "a reference without")]
     public void Read_FileWithSomethingElse_IsRefused(string name, string text, string? format, string cause) =>
         Assert.Contains(cause, Assert.Throws<ArgumentException>(() => Read(name, text, format)).Message);

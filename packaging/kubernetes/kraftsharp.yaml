@@ -203,9 +203,7 @@ spec:
                   - -c
                   - |
                     exec &>/proc/1/fd/1
-                    check=(kraftsharp cluster safe-to-restart "$KAFKA_NODE_ID" --timeout-ms 45s --wait-ms 3480s)
-                    # An image before 0.6 rejects the option with exit code 2.
-                    "${check[@]}" --stopping || { [ $? = 2 ] && "${check[@]}"; } && sleep 3
+                    kraftsharp cluster safe-to-restart "$KAFKA_NODE_ID" --stopping --timeout-ms 45s --wait-ms 3480s && sleep 3
           resources:
             limits:
               memory: 2Gi

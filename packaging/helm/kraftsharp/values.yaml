@@ -93,7 +93,6 @@ rack:
 #   records are at most an hour old. With 'helm template', they must be newer than the pod.
 # - A mirror does not copy a topic that the provisioning has created first. Leave mirrored topics out of a standby's
 #   values until the promotion.
-# - With an image before 0.7, it applies all lists or none, and allowDestructive also deletes restored records.
 provisioning:
   # The lists topics, acls and quotas are those of 'kraftsharp apply'. "acls: []" removes all ACLs.
   # topics: [{name: orders, partitions: 6}]

@@ -24,8 +24,4 @@ for input in "${missing[@]}"; do
 done
 configure /etc/kafka/docker /mnt/shared/config /etc/kafka/secrets /tmp/server.properties
 unset "${!KAFKA_@}"
-if [ $option = --check ] || [[ $(kraftsharp server --help) == *$option* ]]; then
-  kraftsharp server --config /tmp/server.properties $option
-else
-  echo "The settings are not checked, because an image before 0.7 needs all inputs for that."
-fi
+kraftsharp server --config /tmp/server.properties $option

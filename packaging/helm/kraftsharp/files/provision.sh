@@ -5,7 +5,6 @@ folder=/etc/kafka/provisioning retry_seconds=1800 file='' printed='' apply_until
 written_at=${WRITTEN_AT:-$EPOCHSECONDS} # 'helm template' gives no time, so that its output stays the same
 declare -A passwords=()
 rm -f /tmp/ready
-apply_help=$(kraftsharp apply --help)
 
 # set_password USER FILE: does nothing if this pod has set the same password before.
 set_password() {
@@ -20,14 +19,7 @@ set_password() {
 # apply [--execute]
 apply() {
   [ -e $folder/cluster.yaml ] || return 0
-  local command=(kraftsharp apply "$folder/cluster.yaml" ${ALLOW_DESTRUCTIVE:+--yes})
-  if [[ $apply_help == *--unattended* ]]; then
-    command+=(--unattended)
-    [[ $apply_help != *--written-at* ]] || command+=(--written-at "${written_at}000")
-  elif [ ! -v ALLOW_DESTRUCTIVE ] && "${command[@]}" 2>&1 | grep -E 'This (deletes up to|can delete)'; then
-    return 1 # an image before 0.7 would only warn, and then delete the records
-  fi
-  "${command[@]}" "$@"
+  kraftsharp apply "$folder/cluster.yaml" ${ALLOW_DESTRUCTIVE:+--yes} --unattended --written-at "${written_at}000" "$@"
 }
 
 # Succeeds if the cluster matches the values afterwards.

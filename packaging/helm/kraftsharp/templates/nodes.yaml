@@ -90,9 +90,7 @@ spec:
                   - -c
                   - |
                     exec &>/proc/1/fd/1
-                    check=(kraftsharp cluster safe-to-restart "$KAFKA_NODE_ID" --timeout-ms 45s --wait-ms {{ sub .Values.terminationGracePeriodSeconds 120 }}s)
-                    # An image before 0.6 rejects the option with exit code 2.
-                    "${check[@]}" --stopping || { [ $? = 2 ] && "${check[@]}"; } && sleep 3
+                    kraftsharp cluster safe-to-restart "$KAFKA_NODE_ID" --stopping --timeout-ms 45s --wait-ms {{ sub .Values.terminationGracePeriodSeconds 120 }}s && sleep 3
           resources: {{- include "kraftsharp.resources" .Values.resources | nindent 12 }}
           volumeMounts:
             - {name: data, mountPath: /var/lib/kafka/data}

@@ -171,28 +171,28 @@ internal static class ClusterCommand
         return unregister.Run(options, async (context, admin, cancellation) =>
         {
             int id = context.Required(node);
-            await confirmation.ReviewAsync(
-                context, await EffectsOfRemovalAsync(context, id, context.Value(isController), cancellation),
-                isDryRun: false, cancellation);
-            await (context.Value(isController)
-                ? admin.Cluster.UnregisterControllerAsync(id, cancellation)
-                : admin.Cluster.UnregisterBrokerAsync(id, cancellation));
+            if (context.Value(isController))
+            {
+                await admin.Cluster.UnregisterControllerAsync(id, cancellation);
+            }
+            else
+            {
+                await confirmation.ReviewAsync(
+                    context, await EffectsOfRemovalAsync(context, id, cancellation), isDryRun: false, cancellation);
+                await admin.Cluster.UnregisterBrokerAsync(id, cancellation);
+            }
+
             context.Done(
                 $"{(context.Value(isController) ? "controller" : "broker")} {id} was unregistered", ("node", id));
         });
     }
 
     private static async Task<IEnumerable<Effect>> EffectsOfRemovalAsync(
-        ToolContext context, int id, bool isController, CancellationToken cancellation)
+        ToolContext context, int id, CancellationToken cancellation)
     {
         await using KafkaAdmin side = context.SideAdmin(context.DetailTimeout);
         try
         {
-            if (isController)
-            {
-                return ControllerEffects.OfRemoval(id, await side.Quorum.DescribeAsync(cancellation));
-            }
-
             ClusterDescription cluster = await side.Cluster.DescribeAsync(includeFenced: false, cancellation);
             IReadOnlyList<TopicView> topics = await side.Topics.ListAsync(includeInternal: true, cancellation);
             return BrokerEffects.OfRemoval(
@@ -203,8 +203,7 @@ internal static class ClusterCommand
         }
         catch (KafkaException)
         {
-            string question = isController ? $"controller {id} is a voter" : $"broker {id} is running";
-            return [Effect.Notice($"It is unknown whether {question}.")];
+            return [Effect.Notice($"It is unknown whether broker {id} is running.")];
         }
     }
 }

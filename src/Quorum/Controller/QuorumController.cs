@@ -70,6 +70,7 @@ public sealed class QuorumController : IQuorumListener
         _state = new ControllerState(options, prng)
         {
             KRaftVersion = () => quorum.KRaftVersion,
+            IsVoter = id => quorum.Voters.Contains(id),
             PresenceOf = PresenceOf,
             WallClockMs = time.WallClockMs,
             ExpiryClockMs = time.ExpiryClockMs,

@@ -116,13 +116,14 @@ public sealed class DailyWorkTests(ToolCluster cluster)
     }
 
     [Theory]
-    [InlineData(1, "(?s)Controller 1 is a voter.*nothing was changed")]
+    [InlineData(1, "Controller 1 is a voter. Remove it from the voters")]
     [InlineData(9, "CONTROLLER_ID_NOT_REGISTERED")]
-    public async Task Unregister_Controller_AsksOnlyForAVoter(int id, string expected)
+    public async Task Unregister_VoterOrUnknownController_IsRejected(int id, string expected)
     {
         ToolRun run = await ToolCluster.RunLineAsync(
-            $"cluster unregister {id} --controller --timeout-ms 1m", cluster.Bootstrap, "n\n", onTerminal: true);
+            $"cluster unregister {id} --controller --yes --timeout-ms 1m", cluster.Bootstrap);
 
+        Assert.Equal(1, run.Code);
         Assert.Matches(expected, run.Error);
     }
 

@@ -14,7 +14,7 @@ internal static class OffBoard
             "BrokerLogMessages.FrameMalformed", "BrokerLogMessages.HandlerFailed", "BrokerLogMessages.ClosedForMemory",
             "BrokerLogMessages.SendFailed", "AuditLogMessages.NotLoaded", "AuditLogMessages.Decided",
             "ControllerLogMessages.TooLarge", "AdminLogMessages.Failed", "RegistryLogMessages.Failed",
-            "RegistryLogMessages.RuleSetDropped", "ControllerLogMessages.UnregisteredMember",
+            "RegistryLogMessages.RuleSetDropped",
         ],
         ["It records an event that is over"] =
         [

@@ -139,6 +139,18 @@ internal sealed class ClusterControl(ControllerState state, BrokerSessions sessi
             });
         }
 
+        // Feature upgrades check only registered controllers, so one could set a level that this voter cannot run
+        // (KAFKA-20865).
+        if (state.IsVoter(request.ControllerId))
+        {
+            return ControllerDecision.ResponseOnly(new UnregisterControllerResponse
+            {
+                ErrorCode = ErrorCode.InvalidRequest,
+                ErrorMessage = $"Controller {request.ControllerId} is a voter. Remove it from the voters before you "
+                    + "unregister it.",
+            });
+        }
+
         if (!state.MetadataVersion.IsControllerUnregistrationSupported)
         {
             return ControllerDecision.ResponseOnly(new UnregisterControllerResponse

@@ -44,13 +44,5 @@ internal sealed class RegistrationTracker(
         {
             sessions.Remove(removal.BrokerId);
         }
-        else if (request is UnregisterControllerRequest { ControllerId: var id }
-            && response is UnregisterControllerResponse { ErrorCode: ErrorCode.None }
-            && state.PresenceOf(id) == Presence.Present)
-        {
-            // Kafka refuses to unregister a voter (KAFKA-20865). Earlier KRaftSharp releases accepted that, so the
-            // controller still does, and only warns.
-            ControllerLogMessages.UnregisteredMember(logger, id);
-        }
     }
 }

@@ -33,9 +33,4 @@ internal static partial class ControllerLogMessages
 
     [LoggerMessage(2408, LogLevel.Warning, "Controller {NodeId} cannot append {Records} records of {Request}: {Error}")]
     public static partial void TooLarge(ILogger logger, int nodeId, int records, string request, string error);
-
-    [LoggerMessage(2409, LogLevel.Warning,
-        "Controller {ControllerId} was unregistered although it is a voter or was just running. Until it registers "
-        + "again, feature upgrades do not check its versions. If it is permanently gone, remove it from the voters.")]
-    public static partial void UnregisteredMember(ILogger logger, int controllerId);
 }

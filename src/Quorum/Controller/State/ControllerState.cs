@@ -20,6 +20,9 @@ internal sealed class ControllerState(ControllerOptions options, Prng prng)
     /// <summary>Returns the quorum's kraft.version, which is not stored in a metadata record.</summary>
     public Func<short> KRaftVersion { get; init; } = static () => 0;
 
+    /// <summary>Returns true if the node with an id is a voter of the quorum.</summary>
+    public Func<int, bool> IsVoter { get; init; } = static _ => false;
+
     /// <summary>Returns the presence of the registered controller with an id.</summary>
     public Func<int, Presence> PresenceOf { get; init; } = static _ => Presence.Present;
 

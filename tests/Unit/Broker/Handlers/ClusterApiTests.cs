@@ -87,16 +87,6 @@ public sealed class ClusterApiTests
     }
 
     [Fact]
-    public void UnregisterController_ItStillRuns_RegistersAgain()
-    {
-        var response = _cluster.Call<UnregisterControllerResponse>(new UnregisterControllerRequest());
-        _cluster.Advance(1000);
-
-        Assert.Equal(ErrorCode.None, response.ErrorCode);
-        Assert.Equal([0], _cluster.Nodes[0].Image.Cluster.Controllers.Keys);
-    }
-
-    [Fact]
     public void ListConfigResources_TypeTopic_ListsTheTopics()
     {
         ListConfigResourcesRequest request = new() { ResourceTypes = [2] };

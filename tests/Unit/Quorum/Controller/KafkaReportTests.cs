@@ -7,7 +7,6 @@ using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Quorum.Transport;
 using KRaftSharp.Tests.Unit.Broker;
 using KRaftSharp.Tests.Unit.Broker.Config;
-using KRaftSharp.Tests.Unit.Client;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace KRaftSharp.Tests.Unit.Quorum.Controller;
@@ -281,20 +280,14 @@ public sealed class KafkaReportTests
 
     // KAFKA-20865
     [Fact]
-    public void UnregisterController_VoterAndRetiredOne_WarnsOfTheVoter()
+    public void UnregisterController_Voter_IsRejected()
     {
-        using RecordingLoggers log = new();
-        ManualCluster cluster = new(log, []);
-        ControllerRegistrationRequest retired = new() { ControllerId = 9, Listeners = [new() { Name = "CONTROLLER" }] };
-        cluster.Call<ControllerRegistrationResponse>(retired, node: 0);
-        foreach (int id in (int[])[9, 0])
-        {
-            UnregisterControllerRequest request = new() { ControllerId = id };
-            Assert.Equal(ErrorCode.None, cluster.Call<UnregisterControllerResponse>(request).ErrorCode);
-        }
+        ManualCluster cluster = new();
 
-        Assert.StartsWith("Controller 0 ", Assert.Single(
-            log.Messages, line => line.Contains("unregistered although", StringComparison.Ordinal)));
+        var response = cluster.Call<UnregisterControllerResponse>(new UnregisterControllerRequest { ControllerId = 0 });
+
+        Assert.Equal(ErrorCode.InvalidRequest, response.ErrorCode);
+        Assert.Equal([0], cluster.Nodes[0].Image.Cluster.Controllers.Keys);
     }
 
     private void Fence(params int[] ids) => Array.ForEach(ids, id => _bench.Heartbeat(id, wantFence: true));

@@ -73,7 +73,7 @@ internal sealed class ProbedTool(ModuleDefinition module, TypeDefinition probe)
         else if (module.Name == "KRaftSharp.Broker.dll")
         {
             MeasureReceiveLoop(Find("SocketConnection", "ReceiveAsync"));
-            MeasureReceiveLoop(Find("ChannelSession", "ReceiveAsync", formerName: "NextFrameAsync"));
+            MeasureReceiveLoop(Find("ChannelSession", "ReceiveAsync"));
             KeepConnection(Find("FetchOperation", "Start"), Find("FetchOperation", "Run"));
             KeepConnection(Find("FetchRound", "Run"), Find("FetchRound", "RunSteps"));
         }
@@ -159,10 +159,9 @@ internal sealed class ProbedTool(ModuleDefinition module, TypeDefinition probe)
         Insert(method, 0, enter);
     }
 
-    /// <param name="formerName">The name of the method up to release 0.6.</param>
-    private MethodDefinition Find(string type, string name, string? formerName = null) =>
+    private MethodDefinition Find(string type, string name) =>
         module.Types.Where(one => one.Name == type).SelectMany(one => one.Methods)
-            .Where(one => one.Name == name || one.Name == formerName).ToArray() is [var only]
+            .Where(one => one.Name == name).ToArray() is [var only]
             ? only
             : throw new InvalidDataException($"the probe needs exactly one method {type}.{name} in {module.Name}");
 

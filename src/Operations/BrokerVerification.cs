@@ -16,9 +16,6 @@ internal sealed class BrokerVerification(int broker, IReadOnlyList<TopicPartitio
 
     public int Broker => broker;
 
-    /// <summary>Those of the partitions that have other replicas.</summary>
-    public IReadOnlyList<TopicPartition> Replicated { get; init; } = [];
-
     public IReadOnlyList<TopicPartition> Partitions => partitions;
 
     public int ReplicaCount => partitions.Count;
@@ -62,7 +59,7 @@ internal sealed class BrokerVerification(int broker, IReadOnlyList<TopicPartitio
         if (response is null or { IsUnknownRun: true })
         {
             Skip(response is null
-                ? $"broker {broker} runs Apache Kafka or an older release, which cannot verify its logs"
+                ? $"broker {broker} runs Apache Kafka, which cannot verify its logs"
                 : $"broker {broker} has restarted, or has too many checks at once");
             return true;
         }
@@ -72,12 +69,6 @@ internal sealed class BrokerVerification(int broker, IReadOnlyList<TopicPartitio
             new(one.Topic, one.PartitionIndex),
             Enum.IsDefined((FindingKind)one.Kind) ? (FindingKind)one.Kind : FindingKind.Unverified, one.Description,
             one.BrokerId < 0 ? null : one.BrokerId));
-        if (response is { IsDone: true, Compares: false })
-        {
-            string cause = $"broker {broker} was not compared, because it runs Apache Kafka or an older release";
-            Findings = [.. Findings, .. Each(Replicated, FindingKind.Uncompared, cause)];
-        }
-
         return response.IsDone;
     }
 }

@@ -7,7 +7,7 @@ namespace KRaftSharp.Operations;
 /// into the sentences that the CLI and the console show.</summary>
 internal sealed class RemovalFindings(string user)
 {
-    private const string OtherSoftware = "is Apache Kafka or an older release";
+    private const string OtherSoftware = "is Apache Kafka";
 
     private readonly SortedSet<string> _mechanisms = new(StringComparer.Ordinal);
     private readonly SortedSet<string> _tokens = new(StringComparer.Ordinal);

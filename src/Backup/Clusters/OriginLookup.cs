@@ -40,7 +40,7 @@ internal static class OriginLookup
             var found = ((MetadataResponse)response.Message!).Topics.ToLookup(topic => topic.Name, CopyOrigins.Of);
             foreach ((string topic, int count) in counts)
             {
-                // A broker of an older release does not report the origin, so its partitions are left out.
+                // A broker of Apache Kafka does not report the origin, so its partitions are left out.
                 if (found[topic].FirstOrDefault() is { } origin)
                 {
                     origins[topic].Add(origin.LedPartitions >= count ? origin : throw new KafkaException(

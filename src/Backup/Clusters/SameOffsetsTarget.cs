@@ -126,7 +126,7 @@ internal sealed class SameOffsetsTarget(ClusterLink link) : ClusterTarget(link)
 
     private static BackupException Unsupported(string? reason) => new(
         "this cluster cannot keep the offsets: "
-        + (reason ?? "a broker is not KRaftSharp, or is an older release"),
+        + (reason ?? "a broker is not KRaftSharp"),
         "add --new-offsets to restore the committed records with new offsets");
 
     private Task<RestoreResultData> StepAsync(WriteTxnMarkersRequest step, CancellationToken cancellation) =>

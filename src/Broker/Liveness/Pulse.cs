@@ -14,10 +14,10 @@ internal sealed record Pulse(int NodeId, long BrokerEpoch, int LeaderEpoch, int 
     /// <summary>The first version of BeginQuorumEpoch with tagged fields.</summary>
     public const short Version = 1;
 
-    /// <summary>The nodes that the sender hears on an open connection. Older nodes send none.</summary>
+    /// <summary>The nodes that the sender hears on an open connection.</summary>
     public int[] Connected { get; init; } = [];
 
-    /// <summary>The voters whose response to the sender's previous pulse has arrived. Older nodes send none.</summary>
+    /// <summary>The voters whose response to the sender's previous pulse has arrived.</summary>
     public int[] Responded { get; init; } = [];
 
     /// <summary>Returns null if the fields hold no valid pulse.</summary>

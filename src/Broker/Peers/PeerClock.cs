@@ -10,7 +10,7 @@ internal sealed record PeerClock(int Node)
     /// Adding the monotonic time to it gives that node's present time.</summary>
     public long? ClockBaseMs { get; init; }
 
-    /// <summary>True for Apache Kafka, an older release, and a node that compares no clocks.</summary>
+    /// <summary>True for Apache Kafka, and for a node that compares no clocks.</summary>
     public bool SendsNoTime { get; init; }
 
     /// <summary>The polls since its last response, without those in which this node had no quorum leader.</summary>

@@ -3,6 +3,7 @@ using KRaftSharp.Broker.Network;
 using KRaftSharp.Broker.Network.Requests;
 using KRaftSharp.Broker.Watching.Changes;
 using KRaftSharp.Broker.Watching.Clients;
+using KRaftSharp.Log.Conditions;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Responses;
 
@@ -18,6 +19,7 @@ internal sealed class ConnectionWatcher(NodeWatch watch) : IRequestWatcher, IRes
     private readonly ErrorNews _news = new();
     private (string Client, string Principal)? _sender;
     private ClientRecord? _client;
+    private ConditionCause? _tooOld;
     private bool _isNode;
     private bool _isClosed;
 
@@ -32,6 +34,11 @@ internal sealed class ConnectionWatcher(NodeWatch watch) : IRequestWatcher, IRes
         if (request.Key != ApiKey.ApiVersions && _sender != (context.ClientId, context.Principal) && !_isClosed)
         {
             Identify(context);
+        }
+
+        if (_tooOld is not null)
+        {
+            watch.Releases.Report(context, _tooOld);
         }
 
         // A node sends a change to a broker only for a caller of its admin endpoint. That node has made the event
@@ -145,6 +152,7 @@ internal sealed class ConnectionWatcher(NodeWatch watch) : IRequestWatcher, IRes
         ConnectionContext connection = context.Connection;
         _sender = (context.ClientId, context.Principal);
         _isNode = watch.IsNode(context);
+        _tooOld = _isNode ? watch.Releases.Check(context) : null;
         ClientRecord? before = _client;
         _client = _isNode || connection.Kind != ListenerKind.Broker
             ? null

@@ -42,6 +42,8 @@ internal sealed class NodeWatch(
 
     public ServingFailures Failures { get; } = new(nodeId, image, time, conditions);
 
+    public PeerReleases Releases { get; } = new(conditions);
+
     /// <summary>The number of errors that clients have got, including those that were not worth an event.</summary>
     public IReadOnlyDictionary<(ApiKey Api, ErrorCode Error), long> Errors => _errors;
 

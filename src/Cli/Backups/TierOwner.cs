@@ -54,7 +54,7 @@ internal sealed class TierOwner(StoreAddress address, IObjectStore store, TierCo
         {
             throw new ToolException(
                 "no broker of this cluster keeps a token in a store",
-                "the brokers need remote.log.storage.system.enable=true, and release 0.4 or later");
+                "the brokers need remote.log.storage.system.enable=true");
         }
 
         TokenListing listing = await _tokens.ListAsync(cancellation);

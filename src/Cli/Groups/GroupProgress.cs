@@ -69,10 +69,8 @@ internal sealed class GroupProgress
 
     public Cell OldestUnreadOf(string group) => Ago(Field(_ages, group, "lag_age_ms"));
 
-    // An endpoint of release 0.7 lacks these fields.
-    private Cell OfNewLag(string group) => Field(_rows, group, "new_lag_progress") is { } code
-        ? Cell.Of($"{code}", $"{Field(_rows, group, "new_lag_progress_text")}")
-        : Cell.Of("measuring", "Measuring");
+    private Cell OfNewLag(string group) =>
+        Cell.Of($"{Field(_rows, group, "new_lag_progress")}", $"{Field(_rows, group, "new_lag_progress_text")}");
 
     private static Cell Ago(JsonElement? age) => age is { ValueKind: JsonValueKind.Number } ms
         ? Cell.Ago(DateTimeOffset.UtcNow.ToUnixTimeMilliseconds() - (long)ms.GetDouble())

@@ -94,7 +94,7 @@ internal sealed class AcceptLossCommand(ClusterOptions options)
             found.AddRange(result?.Ranges.Select(range => new Finding(topic, broker, range))
                 ?? throw new ToolException(
                     $"node {broker} cannot list its corrupt records",
-                    "it runs Apache Kafka or an older release; upgrade it"));
+                    "it runs Apache Kafka; replace it with a KRaftSharp node"));
             losses.AddRange(result.GivenUp.Select(lost =>
                 $"node {broker} gave up offsets {lost.FirstOffset} to {lost.EndOffset - 1} of {topic}-"
                 + $"{lost.PartitionIndex} ({Amounts.Of(lost.EndOffset - lost.FirstOffset, "offset")})"));

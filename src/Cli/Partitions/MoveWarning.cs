@@ -7,7 +7,7 @@ using KRaftSharp.Operations;
 namespace KRaftSharp.Cli.Partitions;
 
 /// <summary>Warns of planned moves during which a partition would reject writes.</summary>
-/// <remarks>A leader of Apache Kafka or of release 0.7 caps min.insync.replicas at a number of replicas that includes
+/// <remarks>A leader of Apache Kafka caps min.insync.replicas at a number of replicas that includes
 /// those still being added. If the setting is 2 and the only replica moves, it rejects writes with acks=all until the
 /// copy is complete.</remarks>
 internal static class MoveWarning
@@ -46,7 +46,7 @@ internal static class MoveWarning
                 .Select(one => one.Name)];
             if (stopped is [var first, ..])
             {
-                context.Warn($"broker {led.Key} runs Apache Kafka or an older release, and will reject writes with "
+                context.Warn($"broker {led.Key} runs Apache Kafka, and will reject writes with "
                     + $"acks=all to {Amounts.Of(stopped.Length, "partition")}, such as {first}, until the new replicas "
                     + $"are in sync. To avoid that, first lower the topic's {MinInSync} to its number of replicas");
             }

@@ -80,7 +80,7 @@ internal sealed class RecoverCommand(ClusterOptions options)
     {
         List<OfflinePartition> all = (await admin.Partitions.DescribeOfflineAsync(cancellation))?.Partitions
             ?? throw new ToolException(
-                "the active controller is Apache Kafka or an older release, and does not know what the replicas hold",
+                "the active controller is Apache Kafka, and does not know what the replicas hold",
                 "'kraftsharp partitions elect --unclean' elects the first live replica", ErrorCode.UnsupportedVersion);
         HashSet<TopicPartition> wanted = [.. await _partitions.FindAsync(context, admin, cancellation)];
         return all.FindAll(partition => wanted.Count == 0 || wanted.Contains(NameOf(partition)));

@@ -93,11 +93,8 @@ internal sealed class VerifyCommand(ClusterOptions options)
                let name = new TopicPartition(topic.Name, partition.Index)
                where named.Count == 0 || named.Contains(name)
                from broker in partition.Replicas
-               group (Name: name, IsReplicated: partition.Replicas.Count > 1) by broker into replicas
-               select new BrokerVerification(replicas.Key, [.. replicas.Select(one => one.Name)])
-               {
-                   Replicated = [.. replicas.Where(one => one.IsReplicated).Select(one => one.Name)],
-               },
+               group name by broker into replicas
+               select new BrokerVerification(replicas.Key, [.. replicas]),
         ];
     }
 

@@ -33,7 +33,7 @@ internal sealed class SearchStream(
     /// <summary>The number of records that the nodes have searched.</summary>
     public long Records { get; private set; }
 
-    /// <summary>What a search without hits has compared. A node of an older release does not say it.</summary>
+    /// <summary>What a search without hits has compared.</summary>
     public string? Compared { get; private set; }
 
     /// <summary>True if the command searches other topics too, so that messages must name this one.</summary>
@@ -166,7 +166,7 @@ internal sealed class SearchStream(
         PrintErrors(progress, bar);
         PrintWarnings(progress, bar);
         Records = earlierRecords + Number("scanned_records");
-        Compared = progress.TryGetProperty("compared", out JsonElement compared) ? compared.GetString() : null;
+        Compared = progress.GetProperty("compared").GetString();
         string summary = $"{Subject}{Amounts.Of(Hits, "hit")} in {Amounts.Of(Records, "record")}, "
             + $"{Amounts.Bytes(Number("scanned_bytes"))} at {Amounts.Bytes(Number("bytes_per_second"))}/s";
         bar.Update(Number("scanned_bytes"), Number("total_bytes"), summary);
@@ -202,14 +202,11 @@ internal sealed class SearchStream(
 
     private void PrintWarnings(JsonElement progress, ProgressLine bar)
     {
-        // A node of an older release does not send this field.
-        if (progress.TryGetProperty("warnings", out JsonElement warnings))
+        JsonElement warnings = progress.GetProperty("warnings");
+        foreach (string warning in warnings.EnumerateArray().Select(one => one.ToString()).Where(_warned.Add))
         {
-            foreach (string warning in warnings.EnumerateArray().Select(one => one.ToString()).Where(_warned.Add))
-            {
-                bar.Dispose();
-                context.Warn(Subject + warning);
-            }
+            bar.Dispose();
+            context.Warn(Subject + warning);
         }
     }
 

@@ -35,14 +35,12 @@ internal sealed class ChangeFacts(ToolContext context, KafkaAdmin admin, Cancell
 
     /// <summary>
     /// Asks a broker for its facts about the caller and the keys. Returns null if the broker does not tell them, as
-    /// with Apache Kafka and older releases.
+    /// with Apache Kafka.
     /// </summary>
     /// <param name="keys">The broker keys that the command sets.</param>
     public static async Task<NodeFacts?> AskNodeAsync(KafkaAdmin admin, string[] keys, CancellationToken cancellation)
     {
-        // An older release ignores FactsWithKeys, and takes the query for one about events. With this SinceMs it finds
-        // none.
-        ActivityQuery query = new(SinceMs: long.MaxValue) { FactsWithKeys = keys };
+        ActivityQuery query = new() { FactsWithKeys = keys };
         DescribeClusterRequest request = new()
         {
             UnknownTags = OwnMessages.ClusterActivity.ToFields(
@@ -53,8 +51,7 @@ internal sealed class ChangeFacts(ToolContext context, KafkaAdmin admin, Cancell
             (DescribeClusterResponse response) =>
                 Outcome.Of(OwnMessages.ClusterActivity.Response.Read(response.UnknownTags)),
             cancellation));
-        return json is not null && JsonSerializer.Deserialize(json, ActivityJson.Default.NodeFacts) is
-        { Caller: not null } facts ? facts : null;
+        return json is null ? null : JsonSerializer.Deserialize(json, ActivityJson.Default.NodeFacts);
     }
 
     /// <summary>Returns null if the ACLs cannot be read.</summary>

@@ -115,7 +115,7 @@ internal static class ConfigEdits
                 byte[] question = JsonSerializer.SerializeToUtf8Bytes(query, ActivityJson.Default.ValidationQuery);
                 return await side.Cluster.AskAsync(OwnMessages.ValidationTrial, question, cancellation) is { } json
                     ? JsonSerializer.Deserialize(json, ActivityJson.Default.ValidationFindings)!
-                    : new(Skipped: "the broker is of another product or of an older release");
+                    : new(Skipped: "the broker is of another product");
             }
             catch (KafkaException error)
             {

@@ -6,7 +6,7 @@ using KRaftSharp.Protocol.Messages;
 namespace KRaftSharp.Cli.Topics;
 
 /// <summary>Finds out whether a broker, as a leader, lets a replica that is being added raise the minimum of in-sync
-/// replicas. Apache Kafka and release 0.7 do.</summary>
+/// replicas. Apache Kafka does.</summary>
 internal static class OlderLeader
 {
     /// <summary>Returns false also if the broker does not tell, so that the question fails no command.</summary>

@@ -88,9 +88,9 @@ public static class HealthCodes
 
     public static readonly ConditionKind ValidationSkipped = new(
         "validation-skipped",
-        "A topic that validates schemas has a replica on a broker of Apache Kafka or of an older release. While that "
-        + "broker leads a partition, it accepts every record.",
-        "Upgrade or replace those brokers, or move the topic's replicas away from them.");
+        "A topic that validates schemas has a replica on a broker of Apache Kafka. While that broker leads a "
+        + "partition, it accepts every record.",
+        "Replace those brokers, or move the topic's replicas away from them.");
 
     public static readonly ConditionKind UnsignedTokens = new(
         "unsigned-tokens",

@@ -7,7 +7,7 @@ namespace KRaftSharp.Mirror.Commands;
 /// has left behind.</param>
 /// <param name="Aborted">The transactions that a failover has aborted.</param>
 /// <param name="Warnings">The items of the plan that are not copied, and the mirror's errors, for people.</param>
-/// <param name="Plan">Null for a deletion, and from a broker of release 0.2.</param>
+/// <param name="Plan">Null for a deletion.</param>
 internal sealed record ChangedMirror(
     string Mirror, List<string> Topics, List<AbortedPart> Aborted, List<string> Warnings, List<PlanItem>? Plan = null);
 

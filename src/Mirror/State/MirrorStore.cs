@@ -72,16 +72,13 @@ internal sealed class MirrorStore(ControllerChannel controller, MetadataLoader l
     public Task StopAsync(string mirror, Uuid topicId, string reason) =>
         SendAsync(MirrorChange.Stop, new() { Owner = mirror, TopicIds = [topicId], Reason = reason });
 
-    /// <summary>Changes the stored list of what a topic lacks (<c>TopicLacks</c>). A controller of an older release
-    /// keeps no such list. Its refusal is ignored, so that the work which was possible with that release still
-    /// succeeds.</summary>
+    /// <summary>Changes the stored list of what a topic lacks (<c>TopicLacks</c>). A controller of Apache Kafka keeps
+    /// no such list. Its refusal is ignored, so that an operator can accept a loss during a migration too.</summary>
     public async Task ChangeLacksAsync(MirrorChange kind, Uuid topicId, IEnumerable<Lack> lacks)
     {
         try
         {
-            // An older controller first looks up the mirror of a change, unless the change is marked as a restore's.
-            // With that mark, it reports that it does not know the change.
-            await SendAsync(kind, new() { IsRestore = true, TopicIds = [topicId], Body = LackList.Encode(lacks) });
+            await SendAsync(kind, new() { TopicIds = [topicId], Body = LackList.Encode(lacks) });
         }
         catch (MirrorException error) when (error.Error == ErrorCode.UnsupportedVersion)
         {
@@ -122,7 +119,7 @@ internal sealed class MirrorStore(ControllerChannel controller, MetadataLoader l
             ErrorCode.ClusterAuthorizationFailed, "This node needs CLUSTER_ACTION. Add its principal to super.users."),
         _ => Failed(
             ErrorCode.UnsupportedVersion,
-            "The active controller is Apache Kafka or an older KRaftSharp. Replace or upgrade it."),
+            "The active controller is Apache Kafka. Replace it with a KRaftSharp node."),
     };
 
     private static MirrorChangeResultData Failed(ErrorCode error, string message) =>

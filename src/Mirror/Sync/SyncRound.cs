@@ -86,7 +86,7 @@ internal sealed record SyncRound(
     }
 
     /// <summary>Returns the configs, or the error, for each topic of the source.</summary>
-    /// <remarks>Any broker responds, and one of a release before 0.7 omits the schema validation, which it does not
+    /// <remarks>Any broker responds, and one of Apache Kafka omits the schema validation, which it does not
     /// know. So before a copy would lose its validation, and in a promotion, every broker is asked for it.</remarks>
     public async Task<Dictionary<string, Outcome<IReadOnlyList<ConfigEntry>>>> ConfigsAsync(IEnumerable<string> names)
     {

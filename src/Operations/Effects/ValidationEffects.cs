@@ -16,7 +16,7 @@ internal sealed record ValidationQuery(string Topic, Dictionary<string, string> 
 internal sealed record ValidationFindings(
     int Tried = 0, int Refused = 0, string? Example = null, string? Skipped = null)
 {
-    /// <summary>The refused records by their cause, for the first causes. Null from an older node.</summary>
+    /// <summary>The refused records by their cause, for the first causes.</summary>
     public RefusedRecords[]? Causes { get; init; }
 
     /// <summary>The topic's subject, if it has no schema by which a record could pass.</summary>

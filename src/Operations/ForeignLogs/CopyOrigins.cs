@@ -23,8 +23,8 @@ internal static class CopyOrigins
     public static CopyOriginData? Of(MetadataResponse.MetadataResponseTopic topic) =>
         OwnMessages.CopyOrigin.Response.Read(topic.UnknownTags);
 
-    /// <summary>Returns all notes on missing records (lacks) of an origin. Older releases send only the two that
-    /// <see cref="HolesOf"/> returns.</summary>
+    /// <summary>Returns all notes on missing records (lacks) of an origin. The two that <see cref="HolesOf"/>
+    /// returns have fields of their own.</summary>
     public static IEnumerable<Lack> LacksOf(CopyOriginData origin) =>
         HolesOf(origin.Mirror, origin.Lost, origin.MayLackTombstones, origin.IsAccepted)
             .Concat(LackList.Decode(origin.Lacks));

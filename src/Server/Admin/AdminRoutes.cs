@@ -80,6 +80,8 @@ internal static class AdminRoutes
         return routes;
     }
 
-    private static bool IsUnlisted(AdminRoute route) => route.Path is "/" or RegistryExchange.AdminPattern
+    /// <summary>True for a route that the OpenAPI document and the reference leave out.</summary>
+    public static bool IsUnlisted(AdminRoute route) => route.IsBetweenNodes
+        || route.Path is "/" or RegistryExchange.AdminPattern
         || route.Path.StartsWith("/console/", StringComparison.Ordinal);
 }

@@ -21,7 +21,7 @@ internal enum StoreFault
 /// <param name="DiskFullInMs">The time in which the recent writes to tiered topics fill the disk with the least free
 /// space, if nothing is copied. Null without such writes.</param>
 /// <param name="BadObject">The error of a recent read that met a missing or damaged object, or null.</param>
-/// <param name="Strays">The first strays that the node has found. An older node sends none.</param>
+/// <param name="Strays">The first strays that the node has found.</param>
 internal sealed record StoreState(
     string Name, StoreFault Fault, string? Cause, long UploadLagBytes, long? DiskFullInMs, string? BadObject,
     RemoteStray[]? Strays = null);

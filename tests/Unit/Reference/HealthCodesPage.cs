@@ -16,6 +16,7 @@ internal static class HealthCodesPage
         ("leaderless", "[Partitions without a leader](emergencies.md#partitions-without-a-leader)"),
         ("metadata-loss", "[After the loss of a majority](../operate/quorum.md#after-the-loss-of-a-majority)"),
         ("unreachable-nodes|fenced-brokers", "[A node is down](symptoms.md#a-node-is-down)"),
+        ("peer-too-old", "[While releases are mixed](../operate/upgrade.md#while-releases-are-mixed)"),
         ("clock-skew", "[Wrong clocks](../operate/operations.md#wrong-clocks)"),
         ("restart-would-fail", "[Would the node start again?](../operate/operations.md#would-the-node-start-again)"),
         ("heap-nearly-full", "[What fills the heap](../operate/sizing.md#what-fills-the-heap)"),

@@ -39,8 +39,7 @@ internal static class HttpPage
         await using EventHub hub = new(services);
         using NodeHistory history = new(services);
         IEnumerable<AdminRoute> routes = AdminRoutes.Of(services, hub, [], history)
-            .Where(route => route.Path is not ("/" or "/openapi/v1.json" or RegistryExchange.AdminPattern)
-                && !route.Path.StartsWith("/console/", StringComparison.Ordinal))
+            .Where(route => !AdminRoutes.IsUnlisted(route) && route.Path != "/openapi/v1.json")
             .OrderBy(route => route.Path, StringComparer.Ordinal);
         foreach (IGrouping<string, AdminRoute> subject in BySubject(routes, route => route.Path, Subjects))
         {

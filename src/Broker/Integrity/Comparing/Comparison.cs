@@ -68,7 +68,6 @@ internal sealed class Comparison(DigestClient client, Partition partition, IEnum
         int width = _slices.Values.Select(static sums => sums.Count).DefaultIfEmpty(LogDigest.Slices).Min();
         if (width < LogDigest.Slices)
         {
-            Result.Sums.Clear(); // an older release has only the sum of all keys
             foreach ((int broker, List<long> sums) in _slices)
             {
                 Result.Sums[broker] = [sums[width - 1]];

@@ -29,6 +29,6 @@ internal sealed class DigestClient(int brokerId, DigestServer own, BrokerRequest
         return await brokers.SendAsync(broker, request, static (WriteTxnMarkersResponse? response) => response is null
             ? new CompareResultData { Refusal = "it does not respond", IsPassing = true }
             : OwnMessages.Compare.Response.Read(response.UnknownTags)
-                ?? new CompareResultData { Refusal = "it runs Apache Kafka or an older release" });
+                ?? new CompareResultData { Refusal = "it runs Apache Kafka" });
     }
 }

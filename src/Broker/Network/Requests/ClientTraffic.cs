@@ -35,6 +35,12 @@ internal sealed class ClientTraffic
     public static bool IsNode(string clientId) => clientId.StartsWith(NodePrefix, StringComparison.Ordinal)
         && !clientId.AsSpan(NodePrefix.Length).ContainsAnyExceptInRange('0', '9');
 
+    /// <summary>Returns the release in a software version, with or without the mark of a node, or null.</summary>
+    public static Version? ReleaseIn(string softwareVersion) =>
+        Version.TryParse(softwareVersion.Replace(NodeMark, "", StringComparison.Ordinal), out Version? release)
+            ? release
+            : null;
+
     /// <summary>True if the sender has announced itself as a node, in this request or an earlier one.</summary>
     public static bool HasNodeMark(RequestContext context, IApiMessage? request) =>
         (request is ApiVersionsRequest { ClientSoftwareVersion: [_, ..] announced }

@@ -13,7 +13,7 @@ public sealed record ClientReport(
     IReadOnlyList<ClientUse> Writes, IReadOnlyList<ClientUse> Reads, IReadOnlyList<ClientUse> Groups, long Errors,
     NodeEvent? LastError)
 {
-    /// <summary>Null if no quota has delayed the client, and from a node of an older release.</summary>
+    /// <summary>Null if no quota has delayed the client.</summary>
     public ClientThrottle? LastThrottle { get; init; }
 }
 

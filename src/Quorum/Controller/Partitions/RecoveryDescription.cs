@@ -90,7 +90,7 @@ internal sealed class RecoveryDescription(RecoveryCase found, PartitionRegistrat
             null => "the node is not registered",
             { IsActive: false } => $"the node is down or fenced{note}",
             _ when found.Absent.Contains(id) => $"its log directory has failed{note}",
-            _ when found.Foreign.Contains(id) => "the node runs Apache Kafka or an older release",
+            _ when found.Foreign.Contains(id) => "the node runs Apache Kafka",
             _ => "the node has not reported its log",
         };
     }

@@ -28,7 +28,7 @@ public static class PartitionLimit
     public static BrokerRegistrationRequest.Feature ToFeature(long limit) =>
         new() { Name = FeaturePrefix + limit.ToString(CultureInfo.InvariantCulture), MaxSupportedVersion = 1 };
 
-    /// <summary>Returns null for a broker that names no limit: Apache Kafka or an older release.</summary>
+    /// <summary>Returns null for a broker that names no limit, as Apache Kafka does.</summary>
     public static long? Of(BrokerRegistration broker) =>
         broker.Features.Keys.FirstOrDefault(IsLimit) is { } name && long.TryParse(
             name.AsSpan(FeaturePrefix.Length), NumberStyles.None, CultureInfo.InvariantCulture, out long limit)

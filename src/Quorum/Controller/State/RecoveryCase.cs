@@ -19,7 +19,7 @@ internal sealed class RecoveryCase
     /// <summary>Replicas that may lead, and whose report has not arrived.</summary>
     public List<int> Silent { get; } = [];
 
-    /// <summary>Replicas that may lead, on brokers that cannot report: those of Apache Kafka or of an older release.
+    /// <summary>Replicas that may lead, on brokers that cannot report: those of Apache Kafka.
     /// </summary>
     public List<int> Foreign { get; } = [];
 

@@ -88,8 +88,7 @@ internal sealed class PartitionCreation(ControllerState state, ReplicaAssignment
             return new(
                 ErrorCode.PolicyViolation,
                 $"The number of partitions of {topic.Name} decides where the cluster finds its state, so with more "
-                + "partitions it would lose that state. If you accept the loss, use 'kraftsharp topics alter' of "
-                + "release 0.8 or later.");
+                + "partitions it would lose that state. If you accept the loss, use 'kraftsharp topics alter'.");
         }
 
         int additional = wanted.Count - existing;

@@ -153,7 +153,7 @@ internal sealed class ClusterActivity(KafkaNode node, TimeProvider time)
             ? default
             : await _calls.AskAsync(
                 id, "events", OwnMessages.NodeActivity, question, ActivityJson.Default.NodeActivity, patience);
-        string problem = hasResponded ? "runs Apache Kafka or an older release" : "does not respond";
+        string problem = hasResponded ? "runs Apache Kafka" : "does not respond";
         return (id, part, part is null ? problem : null);
     }
 }

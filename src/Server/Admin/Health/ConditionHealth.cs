@@ -12,7 +12,7 @@ internal static class ConditionHealth
 {
     /// <summary>Adds the conditions that no other finding explains. So a node's health is never Green while its board
     /// has a condition, and one cause gives one finding.</summary>
-    /// <param name="samples">The latest sample of each node. An older node sends no conditions.</param>
+    /// <param name="samples">The latest sample of each node.</param>
     public static HealthResult WithConditions(this HealthResult health, IEnumerable<NodeSample> samples)
     {
         (int Node, Condition Condition)[] all =

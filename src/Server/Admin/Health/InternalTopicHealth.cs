@@ -9,8 +9,7 @@ using KRaftSharp.Server.Admin.Json;
 
 namespace KRaftSharp.Server.Admin.Health;
 
-/// <summary>Warns of the cluster's own topics whose settings can lose their records, or prevent their creation.
-/// </summary>
+/// <summary>Warns of the cluster's own topics whose settings can lose their records.</summary>
 internal static class InternalTopicHealth
 {
     private const string NoLimit = "-1";
@@ -25,28 +24,20 @@ internal static class InternalTopicHealth
                where config.IsBroker
                from text in Check(name, image, config)
                select new TopicFault(name, text),
-
-            // These conditions are repeated as faults, because a node of an older release reads only this list.
-            .. from condition in node.Conditions.Read()
-               where condition.Code == HealthCodes.TooFewBrokers.Code
-               select new TopicFault(condition.Subject, $"{condition.Cause} {condition.Remedy}", IsMissing: true),
         ];
         return faults.Length > 0 ? faults : null;
     }
 
     public static IEnumerable<HealthReason> Reasons(IEnumerable<TopicFault> reported)
     {
-        foreach (IGrouping<bool, TopicFault> faults in reported.Distinct().GroupBy(fault => fault.IsMissing))
+        TopicFault[] faults = [.. reported.Where(fault => !fault.IsMissing).Distinct()];
+        if (faults.Length > 0)
         {
             string[] topics = [.. faults.Select(fault => fault.Topic).Distinct()];
-            string[] texts = [.. faults.Select(fault => fault.Text)];
-            string names = string.Join(", ", topics);
-            (ConditionKind code, string message) = faults.Key
-                ? (HealthCodes.TooFewBrokers, $"Clients wait for {names}, which cannot be created")
-                : (HealthCodes.InternalTopics, $"The settings of {names} can lose records");
-            yield return code.Finding(message, topics) with
+            string message = $"The settings of {string.Join(", ", topics)} can lose records";
+            yield return HealthCodes.InternalTopics.Finding(message, topics) with
             {
-                Details = faults.Key ? texts : [.. texts, code.Remedy],
+                Details = [.. faults.Select(fault => fault.Text), HealthCodes.InternalTopics.Remedy],
             };
         }
     }

@@ -9,8 +9,7 @@ namespace KRaftSharp.Server.Admin.Health;
 /// <summary>Names the validated topics that have a replica on a broker which ignores their settings.</summary>
 internal static class ValidationHealth
 {
-    /// <param name="unable">The brokers that have responded, and do not validate: Apache Kafka, or an older release.
-    /// </param>
+    /// <param name="unable">The brokers that have responded, and run Apache Kafka.</param>
     public static IEnumerable<HealthReason> Reasons(MetadataImage image, IReadOnlyList<int> unable)
     {
         (string Topic, int Broker)[] exposed = unable.Count == 0 ? [] :

@@ -35,6 +35,9 @@ internal sealed record AdminRoute(string Method, string Path, Right Right, strin
     /// end.</summary>
     public string[] Methods => Method == "GET" && Media != "text/event-stream" ? ["GET", "HEAD"] : [Method];
 
+    /// <summary>True if only other nodes call it. Such a route is not documented, so that it can change.</summary>
+    public bool IsBetweenNodes { get; init; }
+
     /// <summary>True if the response waits for something to happen, within a <see cref="WaitLimit"/>.</summary>
     public bool IsWait { get; init; }
 

@@ -31,7 +31,8 @@ public sealed record HealthReason(
 }
 
 /// <summary>A wrong setting of one of the cluster's own topics, with its remedy.</summary>
-/// <param name="IsMissing">True if the setting prevents the creation of the topic.</param>
+/// <param name="IsMissing">True if a node of 0.9 repeats its condition too-few-brokers here. Such an entry is no
+/// wrong setting, and must be skipped while 0.9 can be a peer.</param>
 internal sealed record TopicFault(string Topic, string Text, bool IsMissing = false);
 
 /// <summary>A node that does not respond to this one.</summary>

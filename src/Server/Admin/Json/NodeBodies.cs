@@ -19,11 +19,11 @@ internal sealed record NodeSample(
     LatencyData Fetch, double Cpu, long MemoryBytes, long MetadataEnd, long AppliedOffset, bool IsLoading, bool IsHeld,
     int Connections, double? CommitMs, IReadOnlyList<DiskState> Disks, bool AcceptsUnsignedTokens = false)
 {
-    /// <summary>Null on a dedicated controller and on an older release.</summary>
+    /// <summary>Null on a dedicated controller.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ScanStatus? Scan { get; init; }
 
-    /// <summary>It can be one of <see cref="Disks"/>. Null on an older release.</summary>
+    /// <summary>It can be one of <see cref="Disks"/>.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DiskState? MetadataDisk { get; init; }
 
@@ -39,11 +39,12 @@ internal sealed record NodeSample(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<TopicFault>? TopicFaults { get; init; }
 
-    /// <summary>False on an older release, which ignores the settings for schema validation.</summary>
-    public bool ValidatesSchemas { get; init; }
+    /// <summary>Always true. A node of 0.9 reports validation-skipped for a sample without it, so it is sent while 0.9
+    /// can be a peer.</summary>
+    public bool ValidatesSchemas { get; } = true;
 
-    /// <summary>A warning about the node's next start, such as a removed keytab. Null if its check finds nothing, and
-    /// from a node of an older release.</summary>
+    /// <summary>A warning about the node's next start, such as a removed keytab. Null if its check finds nothing.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? NextStart { get; init; }
 
@@ -55,7 +56,7 @@ internal sealed record NodeSample(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<HangingData>? HangingTransactions { get; init; }
 
-    /// <summary>The node's lasting failures. Null if it has none, and on an older release.</summary>
+    /// <summary>The node's lasting failures. Null if it has none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<Condition>? Conditions { get; init; }
 }

@@ -52,7 +52,7 @@ internal sealed class Overview(AdminServices services)
             Samples = samples,
             Quorum = quorum,
             Silent = silent,
-            NotValidating = [.. foreign, .. others.Where(one => !one.ValidatesSchemas).Select(one => one.Node)],
+            NotValidating = foreign,
             WrongClocks = services.Node.WrongClocks,
             Offline = await offline,
         }.Judge();

@@ -7,7 +7,7 @@ using KRaftSharp.Server.Admin.Json;
 namespace KRaftSharp.Server.Admin.Peers;
 
 /// <summary>Collects the samples of the other nodes, so that the health covers their disks and logs.</summary>
-internal sealed class PeerSamples(KafkaNode node, PeerCalls endpoints, TimeProvider time)
+internal sealed class PeerSamples(KafkaNode node, TimeProvider time)
 {
     /// <summary>The question that makes a node check whether it would start again, before it takes its sample.
     /// </summary>
@@ -42,7 +42,6 @@ internal sealed class PeerSamples(KafkaNode node, PeerCalls endpoints, TimeProvi
         // not probe brokers, and may have no credentials for them.
         isExpected &= broker is null || (node.Config.IsBroker && !broker.IsFenced);
         TimeSpan patience = isExpected ? NodeCalls.Patience : NodeCalls.ShortPatience;
-        using CancellationTokenSource limit = new(patience, time);
         byte[] question = checksNextStart && isExpected ? [CheckNextStart] : [];
         (bool hasResponded, NodeSample? sample) = await _calls.AskAsync(
             id, "health", OwnMessages.NodeSample, question, AdminJson.Default.NodeSample, patience);
@@ -51,10 +50,6 @@ internal sealed class PeerSamples(KafkaNode node, PeerCalls endpoints, TimeProvi
             return (null, isExpected ? id : null, null);
         }
 
-        // A broker of an older release sends its sample only over the HTTP route. Apache Kafka sends none in either
-        // way.
-        sample ??= broker is null ? null : await endpoints.TryGetAsync(
-            id, "/v1/node", AdminJson.Default.NodeSample, cancellation: limit.Token);
         return (sample, null, sample is null && isExpected ? id : null);
     }
 }

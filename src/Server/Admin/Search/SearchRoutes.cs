@@ -32,8 +32,9 @@ internal sealed class SearchRoutes(AdminServices services)
             + "and a pattern matches only the topics with READ.",
             SearchSeveralAsync) { Media = Lines, Query = SearchQuery.ParametersOfSeveral },
         new("GET", "/v1/topics/{topic_name}/search/round", Right.ReadTopic,
-            "One round of a search in this broker's logs. For calls between nodes.", RoundAsync)
+            "One round of a search in this broker's logs.", RoundAsync)
         {
+            IsBetweenNodes = true,
             Response = SearchJson.Default.ScanResultArray,
             Query =
             [

@@ -32,8 +32,7 @@ internal sealed partial class SearchWarnings(RecordFilter filter, bool hasRange,
     /// <param name="withoutRegistry">The reason why the search does not use the registry, or null if it does.</param>
     public void Add(ScanResult result, string? withoutRegistry = null)
     {
-        // A leader of an older release reports nothing, so its records may have any field.
-        Seen |= result.Seen ?? Evidence.All;
+        Seen |= result.Seen;
         _hasHits |= result.Hits.Count > 0;
         _unreadable.Add(result.Partition, result.UnreadableOffset);
         _similar ??= result.SimilarKey is { } key ? (result.Partition, key) : null;

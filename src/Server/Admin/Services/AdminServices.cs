@@ -55,7 +55,7 @@ internal sealed class AdminServices : IDisposable
         Groups = new GroupCalls(Kafka);
         Records = new RecordCalls(Kafka, time, Effective, node.Part<RegistryPart>()!.Validation);
         Peers = new PeerCalls(node, Configs, time, new PeerClient(options, logins.Security, Guard.Signatures), Watch);
-        Samples = new PeerSamples(node, Peers, time);
+        Samples = new PeerSamples(node, time);
         Acls = new AclCalls(Kafka);
         Shares = new ShareOffsetCalls(Kafka);
         Lags = new LagCalls(Groups, Offsets, Shares);

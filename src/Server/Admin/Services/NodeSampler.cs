@@ -46,7 +46,6 @@ internal sealed class NodeSampler(KafkaNode node, IReadOnlyList<SocketListener> 
         {
             MirrorFaults = MirrorHealth.FaultsOf(node.Mirrors().DescribeLocal(), time.GetUtcNow()),
             TopicFaults = InternalTopicHealth.FaultsOf(node),
-            ValidatesSchemas = true,
             Scan = node.Scan,
             MetadataDisk = node.MetadataDisk,
         };

@@ -161,7 +161,7 @@ internal sealed record GroupRow(
     }
 
     private static IEnumerable<UncommittedUsage> AssignedWithoutCommit(GroupUsage group) =>
-        (group.Uncommitted ?? []).Where(one => !one.IsUnassigned);
+        group.Uncommitted.Where(one => !one.IsUnassigned);
 
     private static string Roughly(double seconds)
     {

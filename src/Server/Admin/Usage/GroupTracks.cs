@@ -57,9 +57,9 @@ internal sealed class GroupTracks(TimeProvider time)
             .ToDictionary(one => (one.Group, one.Topic, one.Partitions), one => one.EndSum!.Value));
         ILookup<string, UncommittedUsage> leftOut = uncommitted.ToLookup(one => one.Group, Summarize);
         return Array.ConvertAll(groups, one => new GroupUsage(
-            one.Id, one.Type, one.State, one.Coordinator, [.. usage[one.Id]],
+            one.Id, one.Type, one.State, one.Coordinator, [.. usage[one.Id]], [.. leftOut[one.Id]],
             _groups[one.Id] is { IsEmpty: true } left && nowMs - left.SinceMs < 2 * RatePeriod.TotalMilliseconds,
-            GroupPurposes.Of(one.ProtocolType), [.. leftOut[one.Id]]));
+            GroupPurposes.Of(one.ProtocolType)));
     }
 
     /// <summary>Completes a group of the last sample with what its members' assignments show: topics that nobody reads,
@@ -85,8 +85,8 @@ internal sealed class GroupTracks(TimeProvider time)
         {
             Topics = Array.ConvertAll(
                 group.Topics, one => left.Contains(one.Topic) ? one with { IsUnassigned = true, Stalled = [] } : one),
-            Uncommitted = group.Uncommitted?
-                .Select(one => one with { IsUnassigned = left.Contains(one.Topic) }).ToArray(),
+            Uncommitted = Array.ConvertAll(
+                group.Uncommitted, one => one with { IsUnassigned = left.Contains(one.Topic) }),
         };
     }
 

@@ -53,9 +53,8 @@ internal sealed class ListRoutes(AdminServices services, ClusterUsage usage)
                 new("state", "string", "Only groups in this state."),
             ],
         },
-        new("GET", "/v1/node/usage", Right.DescribeCluster, "This broker's part of the lists. For calls between nodes.",
-            OwnAsync)
-        { Response = UsageJson.Default.NodeUsage },
+        new("GET", "/v1/node/usage", Right.DescribeCluster, "This broker's part of the lists.", OwnAsync)
+        { Response = UsageJson.Default.NodeUsage, IsBetweenNodes = true },
     ];
 
     private async ValueTask<AdminResponse> OwnAsync(AdminCall call)
@@ -249,7 +248,6 @@ internal sealed class ListRoutes(AdminServices services, ClusterUsage usage)
             StalledMs = stalledMs,
             WaitingPartitions = waiting,
             UncommittedPartitions = uncommitted,
-            UncountedPartitions = group.Uncommitted is null ? uncommitted : row.UncountedPartitions,
         }).Judge(emptyLag);
     }
 

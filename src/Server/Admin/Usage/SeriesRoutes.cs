@@ -60,7 +60,7 @@ internal sealed class SeriesRoutes(AdminServices services, NodeHistory history)
             || (await history.Usage.OfGroupAsync(id)).SelectMany(node => node.Groups ?? [])
                 .Where(group => group.Id == id)
                 .All(group => group.Topics.All(part => call.Caller.MayDescribeTopic(part.Topic))
-                    && (group.Uncommitted ?? []).All(part => call.Caller.MayDescribeTopic(part.Topic)));
+                    && group.Uncommitted.All(part => call.Caller.MayDescribeTopic(part.Topic)));
         return await CollectAsync(
             call, $"/v1/groups/{V3Scope.Escape(id)}", UsageJson.Default.HistoryData,
             (end, minutes) => history.OfGroup(id, end, minutes),

@@ -16,23 +16,22 @@ internal sealed record TopicUsage(
     long? RemoteBytes = null, long? UploadLagBytes = null, int Damaged = 0);
 
 /// <param name="HasStopped">True if the last member has just left, so that the rates are outdated.</param>
-/// <param name="Uncommitted">Null from a node of an earlier release.</param>
 /// <param name="Slowest">The member with a backlog that will be the last to catch up, or null.</param>
 internal sealed record GroupUsage(
-    string Id, string Type, string State, int Coordinator, GroupTopicUsage[] Topics, bool HasStopped = false,
-    string? Purpose = null, UncommittedUsage[]? Uncommitted = null, Pace? Slowest = null)
+    string Id, string Type, string State, int Coordinator, GroupTopicUsage[] Topics, UncommittedUsage[] Uncommitted,
+    bool HasStopped = false, string? Purpose = null, Pace? Slowest = null)
 {
     public GroupUsage InTopics(Func<string, bool> isWanted) => this with
     {
         Topics = Array.FindAll(Topics, one => isWanted(one.Topic)),
-        Uncommitted = Uncommitted?.Where(one => isWanted(one.Topic)).ToArray(),
+        Uncommitted = Array.FindAll(Uncommitted, one => isWanted(one.Topic)),
         Slowest = Topics.All(one => one.IsUnassigned || isWanted(one.Topic)) ? Slowest : null,
     };
 
     /// <summary>Returns the lag in each topic, with the records of the partitions that have no commit.</summary>
     public IEnumerable<(string Topic, Operations.GroupLag Lag)> Lags() => Topics
         .Select(one => (one.Topic, Lag: new Operations.GroupLag(one.Lag)))
-        .Concat((Uncommitted ?? []).Select(one => (one.Topic, Lag: one.Lag())))
+        .Concat(Uncommitted.Select(one => (one.Topic, Lag: one.Lag())))
         .GroupBy(one => one.Topic, one => one.Lag, (topic, parts) => (topic, Operations.GroupLag.Sum(parts)));
 
     /// <summary>Returns true if the group has no members, and its lag has no record.</summary>

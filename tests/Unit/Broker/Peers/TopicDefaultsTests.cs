@@ -91,17 +91,22 @@ public sealed class TopicDefaultsTests
     public void Health_TooFewBrokersForATopic_NamesItsKeyOnceAClientWaits(sbyte coordinator, string key)
     {
         ManualCluster cluster = new($"{key}=4");
-        Assert.Empty(Faults(cluster));
+        Assert.Empty(cluster.Nodes[1].Conditions.Read());
 
         cluster.Call<FindCoordinatorResponse>(
             new FindCoordinatorRequest { KeyType = coordinator, CoordinatorKeys = ["g:AAAAAAAAAAcAAAAAAAAABw:0"] });
         cluster.Advance(5000);
-        Assert.Empty(Faults(cluster));
+        Assert.Empty(cluster.Nodes[1].Conditions.Read());
         cluster.Advance(10_000);
 
-        var reason = Assert.Single(InternalTopicHealth.Reasons(InternalTopicHealth.FaultsOf(cluster.Nodes[1]) ?? []));
-        Assert.StartsWith($"{key} is 4, but the cluster has 3 brokers", Assert.Single(reason.Details!));
+        Condition condition = Assert.Single(cluster.Nodes[1].Conditions.Read());
+        Assert.Equal("too-few-brokers", condition.Code);
+        Assert.StartsWith($"{key} is 4, but the cluster has 3 brokers", condition.Cause);
     }
+
+    [Fact]
+    public void Health_LastReleaseRepeatsAConditionAsAFault_HasNoWrongSetting() =>
+        Assert.Empty(InternalTopicHealth.Reasons([new("__consumer_offsets", "It waits.", IsMissing: true)]));
 
     [Fact]
     public void Creation_ControllerRefuses_IsAConditionWithItsReason()

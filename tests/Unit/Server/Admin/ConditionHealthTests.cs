@@ -42,11 +42,8 @@ public sealed class ConditionHealthTests
     }
 
     [Fact]
-    public void Sample_WithoutConditions_HasTheFieldsOfAnOlderNode()
-    {
-        Assert.DoesNotContain("conditions", JsonSerializer.Serialize(Sample(1), AdminJson.Default.NodeSample));
-        Assert.Equal(HealthStatus.Green, Green.WithConditions([Sample(1)]).Status);
-    }
+    public void Sample_ForANodeOfTheLastRelease_SaysThatItValidates() => Assert.Contains(
+        "\"validates_schemas\":true", JsonSerializer.Serialize(Sample(1), AdminJson.Default.NodeSample));
 
     private static string CodesOf(HealthResult health) => string.Join(' ', health.Reasons.Select(one => one.Code));
 

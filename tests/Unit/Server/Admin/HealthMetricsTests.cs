@@ -196,7 +196,7 @@ public sealed class HealthMetricsTests
         [
             good with { Disks = [full, new("/a", false, 0, 0), new("/b", true, 1000, 9, Damaged: [new("t-0", "")])] },
             good with { MetadataDisk = full, AcceptsUnsignedTokens = true, Scan = new(Failure: "It fails.") },
-            good with { TopicFaults = [new("a", ""), new("b", "", IsMissing: true)] },
+            good with { TopicFaults = [new("a", "")] },
             good with { MirrorFaults = [.. ofMirrors.Select(kind => new MirrorFault("m", kind.Code, [], ""))] },
             good with { Store = store with { Strays = [new("t", StrayKind.Unknown)] } },
             .. Enum.GetValues<StoreFault>().Select(fault => good with { Store = store with { Fault = fault } }),
@@ -208,6 +208,7 @@ public sealed class HealthMetricsTests
         where file.StartsWith("src/", StringComparison.Ordinal)
         from call in SourceTree.Nodes<InvocationExpressionSyntax>(file)
         where call.Expression is MemberAccessExpressionSyntax { Name.Identifier.Text: "Raise" or "Report" }
+            or IdentifierNameSyntax { Identifier.Text: "Report" }
         let kind = call.ArgumentList.Arguments.FirstOrDefault()?.Expression as MemberAccessExpressionSyntax
         where $"{kind?.Expression}" == nameof(HealthCodes)
         select (ConditionKind)typeof(HealthCodes).GetField(kind.Name.Identifier.Text)!.GetValue(null)!;

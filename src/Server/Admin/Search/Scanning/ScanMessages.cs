@@ -70,8 +70,8 @@ internal sealed record ScanResult(int Partition)
 
     public long RemainingBytes { get; set; }
 
-    /// <summary>The <see cref="Evidence"/> after the round. Null from a node of an older release.</summary>
-    public long? Seen { get; set; }
+    /// <summary>The <see cref="Evidence"/> after the round.</summary>
+    public long Seen { get; set; }
 
     /// <summary>The offset of a record whose value the JSON conditions could not read.</summary>
     public long? UnreadableOffset { get; set; }

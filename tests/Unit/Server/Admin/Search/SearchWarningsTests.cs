@@ -211,14 +211,6 @@ public sealed class SearchWarningsTests
             Assert.Single(warnings.Describe(isComplete: true).Except([first])));
     }
 
-    [Fact]
-    public void Field_WithALeaderOfAnOlderRelease_IsNotCalledMissing()
-    {
-        SearchWarnings warnings = Scan(Where("other"), Values);
-        warnings.Add(new ScanResult(9));
-        Assert.Empty(warnings.Describe(true));
-    }
-
     private static RecordFilter Where(string text) => new("t") { Fields = [JsonFilter.Parse(text)] };
 
     private static ScanResult ScanKey(RecordFilter filter, string hex, long seen)

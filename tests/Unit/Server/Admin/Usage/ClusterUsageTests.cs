@@ -27,7 +27,8 @@ public sealed class ClusterUsageTests
         {
             taken[node]++;
             return Task.FromResult<NodeUsage?>(new(node, null,
-                [.. Enumerable.Range(0, groups).Select(i => new GroupUsage($"{node}-{i}", "", "Empty", node, []))]));
+                [.. Enumerable.Range(0, groups)
+                    .Select(i => new GroupUsage($"{node}-{i}", "", "Empty", node, [], []))]));
         }
     }
 }

@@ -63,5 +63,5 @@ public sealed class TimeSeriesTests
     [InlineData(0L, 0, 0.0)]
     [InlineData(null, 30, null)]
     public void CatchUp_UsesTheSurplusOverTheProducers(long? lag, double rate, double? seconds) =>
-        Assert.Equal(seconds, GroupRow.Of(new("g", "", "", 1, [new("t", 1, lag, rate, 10)])).CatchUpSeconds);
+        Assert.Equal(seconds, GroupRow.Of(new("g", "", "", 1, [new("t", 1, lag, rate, 10)], [])).CatchUpSeconds);
 }

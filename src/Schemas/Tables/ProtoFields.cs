@@ -1,4 +1,3 @@
-using KRaftSharp.Schemas.Avro;
 using KRaftSharp.Schemas.Protobuf;
 
 namespace KRaftSharp.Schemas.Tables;

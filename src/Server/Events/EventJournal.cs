@@ -62,7 +62,7 @@ internal sealed class EventJournal : IAsyncDisposable
     {
         _events.Added = Wake;
         Wake();
-        _writing = Task.Run(WriteAllAsync);
+        _writing = WriteAllAsync();
         _writing.OwnedBy(_conditions.OwnerOf(Unsaved, _path));
     }
 

@@ -7,7 +7,6 @@ using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Quorum.Acls;
 using KRaftSharp.Quorum.Metadata;
 using KRaftSharp.Server.Admin.Http;
-using KRaftSharp.Server.Admin.Kafka;
 using KRaftSharp.Server.Admin.Services;
 
 namespace KRaftSharp.Server.Admin.Usage;

@@ -1,4 +1,3 @@
-using KRaftSharp.Client;
 using KRaftSharp.Client.Producer;
 using KRaftSharp.Testing;
 using KRaftSharp.Tests.Integration.Tool;

@@ -24,7 +24,7 @@ public sealed partial class ExposedApiTests
         string[] exposed = ExposedIn(AppContext.BaseDirectory);
 
         string lost = string.Join('\n', listed.Except(exposed));
-        Assert.True(lost.Length == 0, $"These released members were removed or changed. Restore them:\n{lost}");
+        Assert.True(lost.Length == 0, $"Users' programs can rely on these members, so restore them:\n{lost}");
         string added = string.Join('\n', exposed.Except(listed));
         Assert.True(added.Length == 0, $"Add these lines to {ApiFile}, or make the members internal:\n{added}");
     }

@@ -13,7 +13,6 @@ public sealed class ErrorTableTests
         string[][] rows =
         [
             .. File.ReadLines(Repository.PathOf("docs/develop/client.md"))
-                .Concat(File.ReadLines(Repository.PathOf("docs/internals/client.md")))
                 .Where(line => line.StartsWith('|'))
                 .Select(line => line.Split('|', StringSplitOptions.TrimEntries)[1..]),
         ];

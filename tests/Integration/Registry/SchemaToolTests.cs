@@ -24,7 +24,7 @@ public sealed class SchemaToolTests(RegistryFixture three)
         await ExpectAsync(0, "BACKWARD", "schemas config life --compatibility default");
         await ExpectAsync(1, "not deleted first", "schemas delete life --permanent");
         await ExpectAsync(0, "deleted", "schemas delete life");
-        await ExpectAsync(1, "'life' not found", "schemas show life");
+        await ExpectAsync(1, "no subject 'life'", "schemas show life");
     }
 
     [Theory]

@@ -27,7 +27,9 @@ public sealed partial class DocsTests
 
     // These pages name things that are foreign, forbidden or removed.
     private static readonly string[] PagesWithOtherNames =
-        ["docs/develop/from-confluent-kafka.md", "docs/internals/writing.md", "CHANGELOG.md"];
+    [
+        "docs/develop/from-confluent-kafka.md", "docs/internals/writing.md", "docs/operate/upgrade.md", "CHANGELOG.md",
+    ];
 
     private static readonly string[] Files = [.. FilesIn(SourceTree.Root)];
     private static readonly HashSet<string> Names = FindNames();

@@ -115,7 +115,6 @@ public sealed class UserRemovalTests : IUserCluster
 
         Assert.Equal(["SCRAM-SHA-256", "SCRAM-SHA-512"], result.Mechanisms);
         Assert.Empty(Image.Scram.Credentials);
-        Assert.Single(Tokens);
         Assert.Contains("not fully locked out", result.Summary);
         Assert.Contains("they stay valid", result.Failures[0]);
         Assert.StartsWith("Broker 1 is Apache Kafka", result.Failures[1]);

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Net;
 using KRaftSharp.Schemas;
 using KRaftSharp.Schemas.Core;
 using KRaftSharp.Schemas.Text;
@@ -145,12 +146,21 @@ public sealed class SchemaRegistryClient(SchemaRegistryOptions options) : IDispo
         }
     }
 
-    /// <summary>Registers or looks up a schema, as the options of a serializer say.</summary>
-    internal Task<RegisteredSchema> ResolveAsync(
-        string subject, SchemaDefinition schema, SchemaSerializerOptions serializer, CancellationToken cancellation) =>
-        serializer.AutoRegister
-            ? RegisterAsync(subject, schema, serializer.Normalize, cancellation)
-            : LookUpAsync(subject, schema, serializer.Normalize, cancellation);
+    /// <summary>Registers or looks up a writer's schema, as the options of a serializer say.</summary>
+    /// <remarks>The schema can match a version from before a rule was added. The result then has the rules of the
+    /// latest version, so that a field which that version encrypts is not written in clear text.</remarks>
+    internal async Task<RegisteredSchema> ResolveAsync(
+        string subject, SchemaDefinition schema, SchemaSerializerOptions serializer, CancellationToken cancellation)
+    {
+        RegisteredSchema found = serializer.AutoRegister
+            ? await RegisterAsync(subject, schema, serializer.Normalize, cancellation).ConfigureAwait(false)
+            : await LookUpAsync(subject, schema, serializer.Normalize, cancellation).ConfigureAwait(false);
+        JsonMap? rules =
+            serializer.IgnoreRules ? null : await LatestRulesAsync(subject, cancellation).ConfigureAwait(false);
+        return RuleSets.RefusalToWrite(rules) is null
+            ? found
+            : found with { Schema = found.Schema with { RuleSet = rules } };
+    }
 
     private static string PathOf(string subject) => $"subjects/{Uri.EscapeDataString(subject)}";
 
@@ -175,6 +185,20 @@ public sealed class SchemaRegistryClient(SchemaRegistryOptions options) : IDispo
 
     private static List<int> Numbers(object json) =>
         (json as List<object?> ?? [json]).ConvertAll(number => (int)((JsonNumber)number!).Value);
+
+    private async Task<JsonMap?> LatestRulesAsync(string subject, CancellationToken cancellation)
+    {
+        try
+        {
+            return (await GetVersionAsync(subject, null, cancellation).ConfigureAwait(false)).Schema.RuleSet;
+        }
+        catch (SchemaRegistryException error)
+            when (error.InnerException is HttpRequestException { StatusCode: HttpStatusCode.Forbidden })
+        {
+            // A producer may have only the permission to register.
+            return null;
+        }
+    }
 
     private Task<T> GetAsync<T>(string path, CancellationToken cancellation)
         where T : class => _connection.SendAsync<T>(HttpMethod.Get, path, null, cancellation);

@@ -4,6 +4,7 @@ using KRaftSharp.Registry.State;
 using KRaftSharp.Registry.Storage;
 using KRaftSharp.Schemas;
 using KRaftSharp.Schemas.Core;
+using KRaftSharp.Schemas.Text;
 
 namespace KRaftSharp.Registry;
 
@@ -165,7 +166,9 @@ public sealed class RegistryNode(
             SchemaVersion version = Find(choice, new RegistryChange(state, options, 0, limit), outage);
             CachedSchema cached = _cache.Get(state, version, limit.Check);
             ParsedSchema schema = cached.Schema ?? throw new FormatException($"schema {version.Id}: {cached.Error}");
-            if (RuleSets.RefusalToWrite(version.Content.RuleSet) is { } refusal)
+            JsonMap? latestRules = state.Latest(version.Subject)?.Content.RuleSet;
+            if ((RuleSets.RefusalToWrite(version.Content.RuleSet) ?? RuleSets.RefusalToWrite(latestRules))
+                is { } refusal)
             {
                 throw new FormatException(refusal);
             }

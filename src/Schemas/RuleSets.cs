@@ -20,7 +20,7 @@ internal static class RuleSets
         JsonMap? rule = ListsOfWriters.SelectMany(ruleSet.Maps)
             .FirstOrDefault(static one => one.Bool("disabled") is not true && one.String("mode") != "READ");
         return rule is not null
-            ? $"the schema has the rule '{JsonInput.Brief(rule.String("name") ?? "")}' of type "
+            ? $"the subject has the rule '{JsonInput.Brief(rule.String("name") ?? "")}' of type "
                 + $"{JsonInput.Brief(rule.String("type") ?? "")}, which KRaftSharp cannot run, so the record would be "
                 + "stored without its effect. Write with a serializer that runs rules, such as Confluent's"
             : null;

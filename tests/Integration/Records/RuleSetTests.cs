@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Text.Json.Nodes;
 using KRaftSharp.Client.SchemaRegistry;
+using KRaftSharp.Tests.Integration.Stores;
 using KRaftSharp.Tests.Integration.Tool;
 
 namespace KRaftSharp.Tests.Integration.Records;
@@ -50,6 +51,43 @@ public sealed class RuleSetTests(RecordsNode node)
 
         var serializer = await JsonTextSerdes.SerializerAsync(node.Registry, options with { IgnoreRules = true });
         Assert.True(serializer.Serialize(Customer, new ArrayBufferWriter<byte>()));
+    }
+
+    [Fact]
+    public async Task Writers_VersionFromBeforeTheRule_StoreNothing()
+    {
+        await node.RegisterAsync("later-value", SchemaType.Avro, Schema);
+        await RegisterAsync("later-value", Schema);
+        await node.DoAsync("topics create later");
+        DirectoryInfo folder = Directory.CreateTempSubdirectory();
+        string file = Path.Combine(folder.FullName, "customer.avsc");
+        File.WriteAllText(file, Schema);
+
+        ToolRun run = await node.RunAsync($"produce later -f avro --schema {file}", Customer);
+        folder.Delete(recursive: true);
+        (_, string body, _) = await node.SendAsync(
+            "POST ~/topics/later/records", $$$"""{"value":{"schema_version":1,"data":{{{Customer}}} }}""");
+
+        Assert.Contains(Rule, run.Error);
+        Assert.Contains("ENCRYPT", body);
+        Assert.Empty(await node.StoredAsync("later"));
+        await Assert.ThrowsAsync<NotSupportedException>(() => SerializerAsync(new("later")));
+        await Assert.ThrowsAsync<NotSupportedException>(() => SerializerAsync(new("later") { AutoRegister = false }));
+        Assert.Null((await SerializerAsync(new("later") { IgnoreRules = true })).Schema.Schema.RuleSetText);
+
+        Task<SchemaSerializer<string?>> SerializerAsync(SchemaSerializerOptions options) =>
+            JsonTextSerdes.SerializerAsync(node.Registry, options, new(SchemaType.Avro, Schema));
+    }
+
+    [Fact]
+    public async Task Serializer_UserMayOnlyRegister_IsCreated()
+    {
+        using HttpMock mock = new((request, _) => request.Method == "POST" ? (200, """{"id":7}""") : (403, ""));
+        using SchemaRegistryClient registry = new(mock.Url);
+
+        var serializer = await JsonTextSerdes.SerializerAsync(registry, new("cards"), new(SchemaType.Avro, Schema));
+
+        Assert.Equal(7, serializer.Schema.Id);
     }
 
     [Fact]

@@ -159,8 +159,17 @@ internal sealed class EncoderChoice(
         return new(parsed, id: 1, _chosen.Message)
         {
             HasId = _chosen.ValueFormat != SchemaRequest.AsText,
-            Registration = async () => (await registry.RegisterAsync(subject, schema, false, cancellation)).Id,
+            Registration = RegisterAsync,
         };
+
+        // The file can lack rules that the registry has for its subject.
+        async Task<int> RegisterAsync()
+        {
+            RegisteredSchema used = await registry.ResolveAsync(subject, schema, new(topic), cancellation);
+            return RuleSets.RefusalToWrite(used.Schema.RuleSet) is { } refusal
+                ? throw new InvalidDataException(refusal)
+                : used.Id;
+        }
     }
 
     /// <summary>Returns the encoder of the topic's subject for keys. The user has not asked for it, so keys stay text

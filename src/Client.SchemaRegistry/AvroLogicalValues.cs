@@ -28,14 +28,14 @@ internal static class AvroLogicalValues
         if (written == wanted || !(AvroMeaning.IsStandard(written) || AvroMeaning.IsStandard(wanted)))
         {
             object stored = source.Read(reuse, writer.BaseSchema, reader.BaseSchema, decoder);
-            object value = writer.LogicalType.ConvertToLogicalValue(stored, reader);
+            object value = AvroLocalTimes.ValueOf(stored, writer.LogicalType, reader);
             return value is Avro.AvroDecimal amount ? Rescale(amount, ScaleOf(writer)) : value;
         }
 
         // Milliseconds and microseconds of one kind of time become the same type of .NET.
         return WithoutUnit(written) == WithoutUnit(wanted)
-            ? writer.LogicalType.ConvertToLogicalValue(
-                source.Read(null, writer.BaseSchema, writer.BaseSchema, decoder), writer)
+            ? AvroLocalTimes.ValueOf(
+                source.Read(null, writer.BaseSchema, writer.BaseSchema, decoder), writer.LogicalType, writer)
             : throw new FormatException($"a value of the logical type {written} cannot be read as {wanted}");
     }
 

@@ -16,13 +16,13 @@ public static class AvroSerdes
     public static Task<SchemaSerializer<T?>> SerializerAsync<T>(
         SchemaRegistryClient registry, SchemaSerializerOptions options, CancellationToken cancellation = default)
         where T : ISpecificRecord, new() =>
-        CreateAsync(registry, options, new SpecificDatumWriter<T?>(new T().Schema), cancellation);
+        CreateAsync(registry, options, AvroLocalTimes.SpecificWriter<T?>(new T().Schema), cancellation);
 
     /// <summary>Creates a serializer for generic records of one schema.</summary>
     public static Task<SchemaSerializer<GenericRecord?>> GenericSerializerAsync(
         SchemaRegistryClient registry, SchemaSerializerOptions options, RecordSchema schema,
         CancellationToken cancellation = default) =>
-        CreateAsync(registry, options, new GenericDatumWriter<GenericRecord?>(schema), cancellation);
+        CreateAsync(registry, options, AvroLocalTimes.GenericWriter(schema), cancellation);
 
     /// <summary>Creates a deserializer that converts data of any compatible schema to a generated class.</summary>
     public static SchemaDeserializer<T> Deserializer<T>(SchemaRegistryClient registry)

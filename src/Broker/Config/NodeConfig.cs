@@ -42,6 +42,9 @@ public sealed class NodeConfig
     /// <summary>The keys that were set but are unknown. The node warns about them.</summary>
     public IReadOnlyList<string> UnknownKeys { get; }
 
+    /// <summary>The values of the <see cref="UnknownKeys"/>. They can be secrets.</summary>
+    internal Dictionary<string, string> UnknownValues { get; private init; } = [];
+
     /// <summary>The keys that list and configure the config providers.</summary>
     internal Dictionary<string, string>? Providers { get; private init; }
 
@@ -137,7 +140,7 @@ public sealed class NodeConfig
 
         // The keys of tiered storage's plugins are found in a second pass. Their prefixes are settings too, and may
         // come later in the file than those keys.
-        List<string> unknown = [];
+        Dictionary<string, string> unknown = [];
         foreach ((string key, string value) in others)
         {
             if (TieringKeys.IsOfPlugin(known, key))
@@ -146,7 +149,7 @@ public sealed class NodeConfig
             }
             else
             {
-                unknown.Add(key);
+                unknown[key] = ConfigValue.Trim(value);
             }
         }
 
@@ -159,9 +162,10 @@ public sealed class NodeConfig
             }
         }
 
-        NodeConfig config = new(known, unknown, new Lazy<string>(hostName ?? Dns.GetHostName))
+        NodeConfig config = new(known, [.. unknown.Keys], new Lazy<string>(hostName ?? Dns.GetHostName))
         {
             Providers = providers,
+            UnknownValues = unknown,
         };
         NodeConfigRules.Check(config);
         return config;

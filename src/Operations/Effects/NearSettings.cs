@@ -52,6 +52,12 @@ internal static class NearSettings
     /// <summary>True if a name differs from a setting only in case, in separators and in a letter or two.</summary>
     public static bool IsNear(string name, string setting) => Edits(LettersOf(name), LettersOf(setting)) is not null;
 
+    /// <summary>True if records can be lost, or clients let in, when a setting lacks the value that the user has meant.
+    /// </summary>
+    /// <param name="setting">It can have a listener's prefix.</param>
+    public static bool Protects(string setting) => Protective.Concat(["log.dirs", "log.retention.bytes"])
+        .Any(one => $".{setting}".EndsWith($".{one}", StringComparison.Ordinal));
+
     private static string[] OfBare(string name)
     {
         if (LettersBySetting.ContainsKey(name) || Foreign.Contains(name))

@@ -4,7 +4,8 @@ using KRaftSharp.Quorum.Configs;
 
 namespace KRaftSharp.Server.Configuration;
 
-/// <summary>Refuses a config in which a name is nearly that of a setting which the user has not set.</summary>
+/// <summary>Refuses a config in which a name is nearly that of a setting which the user has not set, or
+/// contradicts a setting that protects records or access.</summary>
 internal static class MistypedSettings
 {
     private const string ClientAuth = "ssl.client.auth";
@@ -19,7 +20,8 @@ internal static class MistypedSettings
             .. from name in config.UnknownKeys.Concat(config.Properties.Keys)
                let meant = NearSettings.Of(name).Union(ClientAuthNear(config, name))
                    .Union(EncryptionNear(config, name)).ToList()
-               where meant.Count > 0 && !meant.Except(defaults).Any(config.IsSet)
+               where meant.Count > 0
+                   && meant.Except(defaults).Where(config.IsSet).All(setting => Contradicts(config, name, setting))
                select $"{name} is not a setting, so it would have no effect. Write {string.Join(" or ", meant)} "
                    + "instead, or remove it.",
         ];
@@ -28,6 +30,10 @@ internal static class MistypedSettings
             throw new NodeConfigException(string.Join(' ', mistakes));
         }
     }
+
+    // Kafka's sample file has log.retention.hours=168, and people add their own lines below it.
+    private static bool Contradicts(NodeConfig config, string name, string setting) => NearSettings.Protects(setting)
+        && (config.UnknownValues.GetValueOrDefault(name) ?? config.Properties[name]) != config.Properties[setting];
 
     // No table declares the keys of the object store. Without this one, segments are uploaded in the clear.
     private static string[] EncryptionNear(NodeConfig config, string name)

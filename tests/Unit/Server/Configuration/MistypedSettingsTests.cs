@@ -38,6 +38,16 @@ public sealed class MistypedSettingsTests
             () => MistypedSettings.Check(TestConfigs.Parse($"{Tls}{name}=secret"), [])).Message);
 
     [Theory]
+    [InlineData("log.retention.hours=168~log.retention.hour=-1")]
+    [InlineData("log.retention.hours=168~log.retention.days=30")]
+    [InlineData("log.dirs=/tmp/kraft-combined-logs~logs.dirs=/data")]
+    [InlineData($"{Apps}ssl.client.auth=none~{Apps}ssl.client.aut=required")]
+    public void Check_NameContradictsAProtectingSetting_IsRefused(string changes) => Assert.StartsWith(
+        $"{changes.Split('~', '=')[2]} is not a setting",
+        Assert.Throws<NodeConfigException>(() => MistypedSettings.Check(TestConfigs.Parse(Tls + changes), [])).Message);
+
+    [Theory]
+    [InlineData("num.io.thread=16~num.io.threads=8")]
     [InlineData("log.retention.hour=1~log.retention.hours=1")]
     [InlineData("log.retention.days=1~log.retention.ms=1")]
     [InlineData("listener.name.my_ops.ssl.client.auth=required")]
@@ -66,7 +76,7 @@ public sealed class MistypedSettingsTests
     [Fact]
     public void Load_MeantSettingIsTheDirectoryThatTheImageChose_IsRefused()
     {
-        Container container = new("LOGS_DIRS=/volume LOG_DIRS=/image");
+        Container container = new("LOGS_DIRS=/image LOG_DIRS=/image");
         Assert.Equal(["/image"], container.Load().Config.LogDirectories);
 
         container.Variables["KRAFTSHARP_DEFAULT_LOG_DIRS"] = "yes";

@@ -127,8 +127,13 @@ public sealed class ImageConfigTests : IDisposable
     [InlineData("", "KAFKA_LOG_DIRS=/a", "|")]
     [InlineData($"{Own}:ext4", "KAFKA_LOG_DIRS=/a", $"ROOT{Own}:|")]
     [InlineData("/var/lib/kafka:ext4", "KAFKA_NODE_ID=1", "ROOT/var/lib/kafka/log:|yes")]
-    public async Task Configure_Mounts_TellsTheServerOnlyThoseOfTheUser(string mounts, string variable, string told)
+    [InlineData("/data:ext4", "KAFKA_LOG_DIRS=/a", "ROOT/data:|", "/data/lost+found")]
+    [InlineData("/data:ext4", "KAFKA_LOG_DIRS=/a", "|", "/data/samples")]
+    [InlineData("/mnt:ext4", "KAFKA_LOG_DIRS=/a", "|", "/data")]
+    public async Task Configure_Mounts_TellsTheServerOnlyThoseOfTheUser(
+        string mounts, string variable, string told, string existing = "")
     {
+        Directory.CreateDirectory(_folder + existing);
         const string Script = """
             . packaging/image/configure; configure "$0"{,/mounted,,/out,}
             echo "$(printenv KRAFTSHARP_MOUNTED_VOLUMES)|$(printenv KRAFTSHARP_DEFAULT_LOG_DIRS)"

@@ -25,6 +25,13 @@ internal sealed partial class StoreRenewal(
         PatienceMs = ConditionKind.RefusalMs, // A key and its certificate are replaced one after the other.
     };
 
+    private static readonly ConditionKind Rejected = new(
+        "certificate-rejected", "A certificate in use has a key usage that Java clients and browsers reject",
+        "Issue it again with the usages digitalSignature and serverAuth. No restart is needed.")
+    {
+        PatienceMs = 0,
+    };
+
     private readonly Lock _lock = new();
     private readonly List<IRenewedTls> _others = [];
     private volatile IReadOnlyDictionary<string, string>? _dynamic;
@@ -122,6 +129,7 @@ internal sealed partial class StoreRenewal(
                 Reload(listener);
                 (listener as ListenerTls)?.ChooseStoresForConnecting(hasCurrentMetadata: _dynamic is not null);
                 Expiry.Check(listener.Name, listener.Stores);
+                CheckUsage(listener);
             }
         }
     }
@@ -145,6 +153,15 @@ internal sealed partial class StoreRenewal(
             throw new NodeConfigException(
                 $"With the new stores, connections of listener {listener.Name} would fail: {fault}");
         }
+    }
+
+    // A restart takes the certificate that a renewal has refused, because the previous one is gone.
+    private void CheckUsage(IRenewedTls listener)
+    {
+        string? fault = listener is ListenerTls { Serves: false } ? null : listener.Stores.ServerUsageFault;
+        ConditionCause? cause =
+            fault is null ? null : new ConditionCause($"Java clients cannot use listener {listener.Name}: {fault}");
+        conditions.Report(Rejected, listener.Name, cause);
     }
 
     private void Reload(IRenewedTls listener)

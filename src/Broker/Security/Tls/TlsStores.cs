@@ -176,10 +176,16 @@ internal sealed class TlsStores
     /// <summary>Returns the reason why clients that trust only the root CA would reject these stores after the previous
     /// ones, or null. That happens if a renewal writes the certificate without its chain.</summary>
     public string? FindLostIssuer(TlsStores previous) =>
-        Identity?.Path() is [.., var last]
+        Identity is { } own && own.Path() is [.., var last]
         && previous.Identity?.Path().Skip(1).Any(sent => sent.Subject == last.Issuer) == true
+        && !EndsBelowRoot(own, last.Issuer)
             ? $"the new chain lacks the intermediate CA {last.Issuer}, which clients need; append its certificate"
             : null;
+
+    // A new root CA is first sent as an intermediate, signed by an older root. Its chains later drop that certificate.
+    private bool EndsBelowRoot(TlsIdentity own, string issuer) =>
+        Trusted?.Any(root => root.Subject == issuer && root.Issuer == issuer) == true
+        || CertificateTrust.Check(own.Certificate, own.Chain, trusted: null, usage: null) is null;
 
     /// <summary>Returns the reason why the trust store rejects a certificate, or null.</summary>
     public string? Check(X509Certificate2 certificate, X509Certificate2Collection intermediates, string usage) =>

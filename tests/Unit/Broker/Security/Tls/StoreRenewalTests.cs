@@ -103,6 +103,45 @@ public sealed class StoreRenewalTests : IDisposable
         Assert.DoesNotContain(warnings, one => one.Contains("listener CONTROLLER"));
     }
 
+    [Fact]
+    public async Task Health_StartedWithACertificateThatCannotSign_ShowsItUntilItIsReplaced()
+    {
+        Write("keys", Renewed("no digitalSignature"));
+        using NodeSecurity security = await StartAsync(Roles["broker"], peers: "");
+        _time.Advance(8000);
+        Assert.Contains("CLIENT", Rejections());
+        Assert.DoesNotContain("CONTROLLER", Rejections());
+
+        Write("keys", Good);
+        _time.Advance(120_000);
+
+        Assert.Empty(Rejections());
+
+        IEnumerable<string> Rejections() =>
+            _board.Read().Where(one => one.Code == "certificate-rejected").Select(one => one.Subject);
+    }
+
+    [Fact]
+    public void Renewal_WithoutTheCrossCertificateOfTheRoot_IsTaken()
+    {
+        X509Certificate2 middle = Authority("CN=Middle", _root);
+        WriteWith(Pem(middle, Authority(_root.Subject, Authority("CN=Older root"))));
+        using NodeSecurity security = new(
+            NewNode(Roles["broker"]), () => MetadataImage.Empty, null, _time, NullLogger.Instance, _board);
+        security.Start();
+
+        WriteWith(Pem(middle));
+        _time.Advance(8000);
+
+        Assert.Empty(Refusals());
+
+        void WriteWith(string chain)
+        {
+            Write("keys", Good with { Issuer = middle });
+            File.AppendAllText(PathOf("keys"), chain);
+        }
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

@@ -18,6 +18,11 @@ public static class Secrets
             ? value
             : Hidden;
 
+    /// <summary>True if <see cref="Without"/> would hide something.</summary>
+    public static bool AreIn(IMetadataRecord record) => record is UserScramCredentialRecord
+        || (record is ConfigRecord config
+            && Shown((ConfigResourceType)config.ResourceType, config.Name, config.Value) != config.Value);
+
     /// <summary>Returns a record without the value of a secret setting, and without a user's SCRAM keys.</summary>
     public static IMetadataRecord Without(IMetadataRecord record) => record switch
     {

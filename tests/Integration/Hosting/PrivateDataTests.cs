@@ -57,17 +57,20 @@ public sealed class PrivateDataTests
         string data = cluster.Nodes[0].Node!.Config.MetadataDirectory;
         string segment = Directory.GetFiles($"{data}/__cluster_metadata-0", "*.log")[0];
         string dumpLog = $"kafka-dump-log --files '{segment}' --cluster-metadata-decoder";
+        string dumpBytes = $"kafka-dump-log --files '{segment}' --print-data-log";
 
         string[] outputs =
         [
             await RunAsync([.. alter, "--dry-run", "--output", "json"]), await RunAsync(alter),
             await RunAsync(["dump", segment]), (await CommandCluster.RunAsync(dumpLog)).Output,
+            (await CommandCluster.RunAsync(dumpBytes)).Output,
         ];
 
         Assert.All(outputs, output => Assert.DoesNotContain("sesame", output));
         Assert.All(outputs, output => Assert.Contains("12345", output));
         Assert.Contains("sesame", await RunAsync(["dump", segment, "--show-secrets"]));
         Assert.Contains("sesame", (await CommandCluster.RunAsync($"{dumpLog} --show-secrets")).Output);
+        Assert.Contains("sesame", (await CommandCluster.RunAsync($"{dumpBytes} --show-secrets")).Output);
 
         async Task<string> RunAsync(string[] words)
         {

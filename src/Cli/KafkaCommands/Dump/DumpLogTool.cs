@@ -31,7 +31,7 @@ internal sealed class DumpLogTool : KafkaCommand
         --share-group-state-decoder  Decode __share_group_state
         --cluster-metadata-decoder  Decode __cluster_metadata
         --remote-log-metadata-decoder  Decode __remote_log_metadata
-        --show-secrets  Let --cluster-metadata-decoder print passwords and SCRAM keys
+        --show-secrets  Print the passwords and SCRAM keys in the metadata log
         """;
 
     protected override Task RunAsync()

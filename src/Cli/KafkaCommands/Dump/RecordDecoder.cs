@@ -21,6 +21,8 @@ internal sealed class RecordDecoder(KafkaArguments args)
 
     private readonly bool _skipsMetadata = args.Has("skip-record-metadata");
 
+    private readonly bool _showsSecrets = args.Has("show-secrets");
+
     private readonly bool _printsData =
         args.Has("print-data-log") || args.Given.Exists(one => one.Name.Contains("decoder", StringComparison.Ordinal));
 
@@ -66,7 +68,13 @@ internal sealed class RecordDecoder(KafkaArguments args)
 
     private string Plain(RecordView record) =>
         (record.HasKey ? $" key: {_key(record.Key)}" : "")
-        + (record.HasValue ? $" payload: {_value(record.Value)}" : "");
+        + (record.HasValue ? $" payload: {(Hides(record) ? Secrets.Hidden : _value(record.Value))}" : "");
+
+    // Without a decoder, a password in the metadata log would be readable among the bytes of its record.
+    private bool Hides(RecordView record) => !_showsSecrets && !record.HasKey
+        && MetadataRecordCodec.TryRead(
+            record.Value.ToArray(), MessageFactory.NewMetadataRecord, out var data, out _, out _)
+        && Secrets.AreIn(data!);
 
     private static string Control(RecordView record)
     {

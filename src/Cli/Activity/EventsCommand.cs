@@ -21,7 +21,9 @@ internal sealed class EventsCommand
 
     private readonly Option<string[]> _kinds = new("--kind")
     {
-        Description = "Only this kind; can be repeated. The steps of a balance need this option, --topic or --client",
+        Description = $"Only this kind: {string.Join(", ", EventKinds.All)}; can be repeated. The steps of a balance "
+            + "need this option, --topic or --client",
+        HelpName = "kind",
     };
 
     private readonly Option<int?> _limit = new("--limit")

@@ -17,7 +17,7 @@ public sealed class UnusualInputTests(AdminFixture admin) : IClassFixture<AdminF
         await admin.CreateTopicAsync(topic);
         string url = $"{admin.Http.BaseAddress}v1/groups/{segment}";
         using StringContent body = new($$"""{"to":"earliest","topics":["{{topic}}"]}""");
-        using HttpResponseMessage reset = await admin.Http.PostAsync(AsIs($"{url}/offsets:reset"), body);
+        using HttpResponseMessage reset = await admin.Http.PostAsync(AsIs($"{url}/offsets:reset?force=true"), body);
 
         JsonNode listed = (await admin.GetAsync($"{admin.Cluster}/consumer-groups"))["data"]!.AsArray()
             .Single(group => (string?)group!["consumer_group_id"] == name)!;

@@ -93,7 +93,7 @@ public sealed class GoldenVectorsMessagesTests
             nameof(CopiedTopicData), nameof(CopyOriginData), nameof(CopyQueryData), nameof(CopyReportData),
             nameof(FileSettingsData), nameof(FoundingData),
             nameof(HandoverData), nameof(IntroductionData), nameof(LacksData), nameof(LogReportsData),
-            nameof(MirrorChangeData), nameof(MirrorChangeResultData),
+            nameof(LogoutData), nameof(MirrorChangeData), nameof(MirrorChangeResultData),
             nameof(MirrorData), nameof(OfflinePartitionsData), nameof(RestoreData), nameof(RestoreResultData),
             nameof(UserLoginsData), nameof(UserRemovalData), nameof(VerifyData), nameof(VerifyResultData),
             nameof(WriteCheckData),

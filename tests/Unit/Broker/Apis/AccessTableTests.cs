@@ -100,7 +100,7 @@ public sealed partial class AccessTableTests
             Assert.Contains(
                 ErrorsIn(response),
                 error => error is ErrorCode.ClusterAuthorizationFailed or ErrorCode.GroupAuthorizationFailed
-                    or ErrorCode.TopicAuthorizationFailed);
+                    or ErrorCode.TopicAuthorizationFailed or ErrorCode.TransactionalIdAuthorizationFailed);
             if (message.Right != OwnRight.OfCarrier)
             {
                 Assert.Equal(

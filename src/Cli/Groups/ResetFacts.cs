@@ -16,11 +16,13 @@ internal sealed class ResetFacts(KafkaAdmin admin, CancellationToken cancellatio
 
     public async Task<GroupOffsets?> FindGroupAsync(string group)
     {
-        var offsets = await new LagCall(admin.Calls, cancellation).OffsetsAsync(group, await IsShareAsync(group));
+        bool isShare = await IsShareAsync(group);
+        var offsets = await new LagCall(admin.Calls, cancellation).OffsetsAsync(group, isShare);
         return offsets.Count > 0 || (await Groups).Any(one => one.Id == group)
             ? new(
                 offsets.Where(one => one.Value.Offset >= 0).ToDictionary(one => one.Key, one => one.Value.Offset),
                 offsets.Values.All(one => one.Offset != LagCall.Unreadable))
+            { IsShare = isShare }
             : null;
     }
 

@@ -96,8 +96,31 @@ internal sealed class GroupReset
             _effects.Add(Effect.Notice($"An offset outside the log becomes its nearest end: {Names(limited)}."));
         }
 
-        _effects.AddRange(GroupEffects.OfReset(_request.Group, known, moves: after.Except(before).Any()));
+        TopicPartition[] forgetting = group is { IsShare: true } ? await FindForgettingAsync(before, after) : [];
+        if (forgetting.Length > 0)
+        {
+            _effects.Add(Effect.Notice(
+                $"In {Names(forgetting)}, the share group gets all records from the new start offset on, also those "
+                + "that it has acknowledged. Their delivery counts start again."));
+        }
+
+        bool moves = forgetting.Length > 0 || after.Except(before).Any();
+        _effects.AddRange(GroupEffects.OfReset(_request.Group, known, moves));
         return new(before, after, _effects);
+    }
+
+    /// <summary>Returns the partitions in which a share group repeats more than its offsets show. It can have finished
+    /// any record after its start offset, and a reset erases that knowledge even if the offset stays.</summary>
+    private async Task<TopicPartition[]> FindForgettingAsync(Offsets before, KeyValuePair<TopicPartition, long>[] after)
+    {
+        Offsets ends = await _cluster.ListOffsetsAsync([.. after.Select(one => one.Key)], Latest);
+        return
+        [
+            .. from one in after
+               where before.TryGetValue(one.Key, out long start)
+                   && Math.Max(start, one.Value) < ends.GetValueOrDefault(one.Key, long.MaxValue)
+               select one.Key,
+        ];
     }
 
     private async Task CheckTimeAsync(long ms, DateTimeOffset now, IReadOnlyCollection<TopicPartition> partitions)

@@ -23,4 +23,7 @@ internal interface IResetCluster
 
 /// <param name="Committed">The committed offsets, or the start offsets of a share group.</param>
 /// <param name="IsComplete">False if a share coordinator cannot tell some offsets now.</param>
-internal sealed record GroupOffsets(IReadOnlyDictionary<TopicPartition, long> Committed, bool IsComplete = true);
+internal sealed record GroupOffsets(IReadOnlyDictionary<TopicPartition, long> Committed, bool IsComplete = true)
+{
+    public bool IsShare { get; init; }
+}

@@ -30,7 +30,7 @@ internal sealed class ResetFacts(AdminServices services, AdminCaller caller) : I
 
         var shares = await services.Shares.DescribeAsync(group);
         var starts = shares.Where(one => one.Value.Start >= 0).ToDictionary(one => one.Key, one => one.Value.Start);
-        return new(ByPartition(starts), shares.Values.All(one => one.IsKnown));
+        return new(ByPartition(starts), shares.Values.All(one => one.IsKnown)) { IsShare = true };
     }
 
     public async Task<IReadOnlyCollection<string>> ListGroupsAsync()

@@ -8,12 +8,25 @@ const TARGETS = [['earliest', 'The earliest record'], ['latest', 'The end of the
   ['offset', 'An offset'], ['shift', 'The current offset, shifted']];
 const shiftOf = change => BigInt(change.after) - BigInt(change.before ?? change.after);
 
-function preview(changes) {
+export const isShare = group => group.type.toLowerCase() === 'share';
+
+// A share group can have finished records after its start offset, so the distance is no number of records.
+const SHARE_WORDS = {
+  total: (ahead, back) => `The start offsets move forward by ${exact(ahead)} and back by ${exact(back)}.`,
+  ahead: 'forward by', back: 'back by', same: 'same offset',
+};
+const CONSUMER_WORDS = {
+  total: (ahead, back) => `The group skips ${plural(ahead, 'record')} and repeats ${exact(back)}.`,
+  ahead: 'skips', back: 'repeats', same: 'none',
+};
+
+function preview(changes, words) {
   if (!changes.length) throw new Error('No offset would change. Name a topic whose partitions have leaders.');
   const total = sign => changes.map(change => shiftOf(change) * sign).reduce((all, n) => n > 0 ? all + n : all, 0n);
-  const effect = shift => shift > 0 ? `skips ${exact(shift)}` : shift < 0 ? `repeats ${exact(-shift)}` : 'none';
+  const effect = shift =>
+    shift > 0 ? `${words.ahead} ${exact(shift)}` : shift < 0 ? `${words.back} ${exact(-shift)}` : words.same;
   return [
-    note(total(1n) ? 'warn' : '', `The group skips ${plural(total(1n), 'record')} and repeats ${exact(total(-1n))}.`),
+    note(total(1n) ? 'warn' : '', words.total(total(1n), total(-1n))),
     table('New offsets', [
       ['Partition', partitionName], ['Before', row => exact(row.before), 'num'],
       ['After', row => exact(row.after), 'num'],
@@ -23,7 +36,7 @@ function preview(changes) {
 }
 
 /** Resets a whole group, one of its topics, or one partition. */
-export const resetOffsets = (group, topic, partition) => ({
+export const resetOffsets = (group, isShareGroup, topic, partition) => ({
   title: `Reset offsets of ${group}`,
   submit: 'Reset offsets',
   fields: [
@@ -41,7 +54,7 @@ export const resetOffsets = (group, topic, partition) => ({
     partition === undefined ? topic : `${topic}:${partition}`,
     to === 'timestamp' ? ['--to-datetime', new Date(timestamp).toISOString()]
       : to === 'shift' ? ['--shift-by', shift] : [`--to-${to}`, offset], '--execute'],
-  preview,
+  preview: changes => preview(changes, isShareGroup ? SHARE_WORDS : CONSUMER_WORDS),
   done: changes => `Reset the offsets of ${plural(changes.length, 'partition')}.`,
 });
 

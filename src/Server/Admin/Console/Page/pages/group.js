@@ -8,14 +8,13 @@ import { pagedTable } from '../ui/lists.js';
 import {
   colour, dot, empty, figures, heading, hint, link, meter, section, soft, table, topicLink,
 } from '../ui/widgets.js';
-import { deleteGroup, resetOffsets } from '../actions/groups.js';
+import { deleteGroup, isShare, resetOffsets } from '../actions/groups.js';
 import { groupState, progressOf } from './groups.js';
 
 const MAX_LINES = 24, LINE_HEIGHT = 17;
 const SHARE_NOTE = 'The lag includes the partitions from which no member has fetched yet. '
   + 'The setting share.auto.offset.reset of the group decides where it starts there.';
 
-const isShare = group => group.type.toLowerCase() === 'share';
 const ago = ms => (ms ?? null) === null ? '–' : `${duration(Math.max(1, Math.round(ms / 1000)) * 1000)} ago`;
 
 export function groupPage(view, id) {
@@ -30,7 +29,8 @@ export function groupPage(view, id) {
     view.panel(load, ([group, { items: [listed] }, ages]) => {
       const readsNothing = Boolean(group.purpose) && !group.lags.length;
       charts.hidden = readsNothing;
-      fill(buttons, !readsNothing && requiring('READ', listed, actionButton('Reset offsets', resetOffsets(id))),
+      const reset = actionButton('Reset offsets', resetOffsets(id, isShare(group)));
+      fill(buttons, !readsNothing && requiring('READ', listed, reset),
         requiring('DELETE', listed, actionButton('Delete', deleteGroup(id))));
       if (readsNothing) return workers(group);
       const members = new Map(group.members.sort((a, b) => a.member_id.localeCompare(b.member_id))
@@ -141,7 +141,7 @@ function offsetTable(view, group, listed, members, ages) {
     !isShare(group) && ['Last commit', row => ago(ages.get(partitionName(row))?.last_commit_age_ms), 'num.extra'],
     ['Oldest unread', row => duration(ages.get(partitionName(row))?.lag_age_ms), 'num.wide'],
     ['Lag', row => [exact(row.lag), meter(Number(row.lag) / largest)], 'num'],
-    ['', row =>
-      requiring('READ', listed, actionButton('Reset', resetOffsets(group.group_id, row.topic, row.partition)))],
+    ['', row => requiring('READ', listed,
+      actionButton('Reset', resetOffsets(group.group_id, isShare(group), row.topic, row.partition)))],
   ], group.lags, 'No committed offsets.', partitionName);
 }

@@ -5,7 +5,7 @@ import { exact, rate } from '../lib/format.js';
 import { actionButton, requiring } from '../ui/dialogs.js';
 import { LIST_QUERY, loadPage, sortedTable } from '../ui/lists.js';
 import { heading, hint, link, pill, soft, toolbar, topicLink } from '../ui/widgets.js';
-import { resetOffsets } from '../actions/groups.js';
+import { isShare, resetOffsets } from '../actions/groups.js';
 
 const STATES = [['', 'All states'], 'Stable', 'Empty', 'PreparingRebalance', 'CompletingRebalance', 'Assigning',
   'Reconciling', 'NotReady'];
@@ -32,8 +32,8 @@ export const groupList = (view, topic) => [
     ['Partitions', group => exact(group.partitions), 'num.extra', 'size'],
     ['Rate', group => rate(group.rate), 'num', 'rate'], ['Lag', lagOf, 'num', 'full_lag'],
     ['Progress', progressOf, 'num.phrase'],
-    ['', group => !group.purpose
-      && requiring('READ', group, actionButton('Reset offsets', resetOffsets(group.id, topic))), 'wide'],
+    ['', group => !group.purpose && requiring('READ', group,
+      actionButton('Reset offsets', resetOffsets(group.id, isShare(group), topic))), 'wide'],
   ], page, topic ? 'No group has committed an offset in this topic.'
     : 'No groups yet. Start a consumer with a group.id.'),
   page.items.some(group => group.full_lag_note)

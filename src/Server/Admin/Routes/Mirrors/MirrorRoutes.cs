@@ -1,5 +1,6 @@
 using KRaftSharp.Mirror.Commands;
 using KRaftSharp.Mirror.Connections;
+using KRaftSharp.Operations.Copying;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Properties;
 using KRaftSharp.Server.Admin.Http;
@@ -71,6 +72,25 @@ internal sealed class MirrorRoutes(AdminServices services)
         }
     }
 
+    private static MirrorCommand WithQuery(AdminCall call, MirrorCommand command) => command with
+    {
+        IsDryRun = call.IsDryRun,
+        TimeoutMs = (int)call.QueryLong("timeout_ms", command.TimeoutMs, 1, MirrorCommand.MaxTimeoutMs),
+    };
+
+    // A switch cannot be undone, so it must not take a topic or accept a loss that its preview did not name. The losses
+    // of a failover are lags, which change all the time while the source runs. So it only counts whether there is one.
+    private static void ConfirmPlan(AdminCall call, MirrorAction action, MirrorResult plan)
+    {
+        IEnumerable<string> losses =
+            from item in plan.Change!.Plan ?? []
+            where item.Result == PlanResults.Lost
+            select action == MirrorAction.Failover ? "a loss" : $"{item.Kind} {item.Name}: {item.Detail}";
+        call.ConfirmSeen(
+            $"The topics or the losses of mirror {plan.Change.Mirror} have changed since the preview",
+            plan.Change.Topics.Concat(losses.Distinct()));
+    }
+
     private AdminRoute Switch(MirrorAction action, string verb, string summary) =>
         Change("POST", One + verb, summary, call => SwitchAsync(call, action)) with
         {
@@ -124,14 +144,25 @@ internal sealed class MirrorRoutes(AdminServices services)
         SwitchMirrorBody body = json.Length == 0
             ? new()
             : await call.ParseAsync(json, MirrorJson.Default.SwitchMirrorBody, call.Budget.Memory);
-        return await ChangeAsync(
+        MirrorCommand command = WithQuery(
             call, new(action, call.Route("mirror")) { Topics = body.Topics, AcceptsLoss = body.AcceptLoss });
+        if (!call.IsDryRun && call.Http.Request.Headers.IfMatch.Count > 0)
+        {
+            ConfirmPlan(call, action, await RunAsync(call, command with { IsDryRun = true, IsPlanOnly = true }));
+        }
+
+        MirrorResult result = await RunAsync(call, command);
+        if (call.IsDryRun)
+        {
+            ConfirmPlan(call, action, result);
+        }
+
+        return AdminResponse.Ok(result.Change!, MirrorJson.Default.ChangedMirror);
     }
 
     private async ValueTask<AdminResponse> ChangeAsync(AdminCall call, MirrorCommand command)
     {
-        int timeoutMs = (int)call.QueryLong("timeout_ms", command.TimeoutMs, 1, MirrorCommand.MaxTimeoutMs);
-        MirrorResult result = await RunAsync(call, command with { IsDryRun = call.IsDryRun, TimeoutMs = timeoutMs });
+        MirrorResult result = await RunAsync(call, WithQuery(call, command));
         return AdminResponse.Ok(result.Change!, MirrorJson.Default.ChangedMirror);
     }
 

@@ -105,6 +105,9 @@ public static class OwnMessages
     public static readonly OwnMessage<byte[], byte[]> AwaitMetadata =
         new(ApiKey.DescribeCluster, 10_300, OwnRight.ClusterAction, Bytes, Bytes);
 
+    public static readonly OwnMessage<byte[], byte[]> RequestId =
+        new(ApiKey.DescribeCluster, 10_301, OwnRight.ClusterAction, Bytes, Bytes);
+
     public static readonly OwnMessage<byte[], byte[]> MirrorStatus =
         new(ApiKey.DescribeCluster, 10_100, OwnRight.Describe, Bytes, Bytes) { Prefix = 1 };
 
@@ -182,7 +185,8 @@ public static class OwnMessages
         Pulse, PulseConnected, PulseResponded, Amnesia, CommittedOffset, Handover, DirReport, LogReports, MirrorChange,
         WriteCheck, CopyQuery, Restore, Outage, Health, MirrorStatus, MirrorCommand, MirrorForward, Tiers, StrayBytes,
         OfflinePartitions, UserRemoval, UserLogins, OffsetReset, OffsetCopy, CommitActivity, Clock, Verify, NodeSample,
-        CopyOrigin, CopiesOnly, Compare, ClusterActivity, NodeActivity, RemovedTo, RestartCheck, .. Introductions,
+        CopyOrigin, CopiesOnly, Compare, ClusterActivity, NodeActivity, RemovedTo, RestartCheck, RequestId,
+        .. Introductions,
     ];
 
     public static OwnMessage[] CarriedBy(ApiKey key) => [.. All.Where(message => message.Carrier == key)];

@@ -26,8 +26,9 @@ internal sealed class AdminHost : IAsyncDisposable
         AdminServices services, IReadOnlyList<IMetricsSource> metrics,
         IReadOnlyList<AdminListener> listeners, AdminOptions options, NodeHistory history, ILogger logger)
     {
-        AdminDispatcher dispatcher =
-            new(services.Guard, services.Budget, services.Node.Config.NodeId, services.Node.Watching.Events, logger);
+        AdminDispatcher dispatcher = new(
+            services.Guard, services.Budget, services.Node.Config.NodeId, services.Node.Watching.Events,
+            services.RequestIds.TryClaimAsync, logger);
         _hub = new EventHub(services);
         WebApplicationBuilder builder = KestrelSetup.NewBuilder(
             listeners, MaxConnections, services.Budget,

@@ -169,6 +169,7 @@ public sealed class OwnMessageTests
             "10300:0000026F0273000000000000000700");
         Pin(OwnMessages.Logout.Response, 258, "10300:0000000000000102");
         Pin(OwnMessages.AwaitMetadata, [55], "10300:37");
+        Pin(OwnMessages.RequestId, [55], "10301:37");
     }
 
     private void PinShares()

@@ -10,10 +10,15 @@ using Microsoft.Extensions.Logging;
 namespace KRaftSharp.Server.Admin.Http;
 
 /// <summary>Authenticates and authorizes each request, runs its route, and writes the response.</summary>
-internal sealed class AdminDispatcher(AdminGuard guard, HttpBudget budget, int nodeId, EventLog events, ILogger logger)
+/// <param name="tryClaim">Returns false for the id of a request that some node has had before.</param>
+internal sealed class AdminDispatcher(
+    AdminGuard guard, HttpBudget budget, int nodeId, EventLog events, Func<Guid, Task<bool>> tryClaim, ILogger logger)
 {
     /// <summary>The header with the id of the node that another node's call is meant for.</summary>
     public const string NodeHeader = "KRaftSharp-Node";
+
+    /// <summary>The header with a UUID by which a copy of a change is recognized.</summary>
+    public const string RequestIdHeader = "KRaftSharp-Request-Id";
 
     /// <summary>Wraps a route for ASP.NET Core, so that authorization always applies to the matched route.</summary>
     public RequestDelegate For(AdminRoute route)
@@ -143,6 +148,11 @@ internal sealed class AdminDispatcher(AdminGuard guard, HttpBudget budget, int n
             await call.CheckUnreadAsync(route);
         }
 
+        if (route.IsChange && route.Role != AdminRole.None && !call.IsDryRun)
+        {
+            await RejectCopyAsync(http.Request);
+        }
+
         AdminResponse response = await (route.IsListing
             ? budget.ShortTurns.StartAsync(call.Budget.Key, () => PrintAsync(route, call), call.Aborted)
             : PrintAsync(route, call));
@@ -186,6 +196,27 @@ internal sealed class AdminDispatcher(AdminGuard guard, HttpBudget budget, int n
             {
                 budget.ShortTurns.Charge(call.Budget.Key, output.Length + (TurnMeter.PerSentByte * output.Length));
             }
+        }
+    }
+
+    // The error is that of a change in doubt, because the result of the first request is not kept.
+    private async Task RejectCopyAsync(HttpRequest request)
+    {
+        if (!request.Headers.TryGetValue(RequestIdHeader, out var text))
+        {
+            return;
+        }
+
+        if (!Guid.TryParse(text.ToString(), out Guid id))
+        {
+            throw AdminHttpException.BadRequest($"The header {RequestIdHeader} must be a UUID");
+        }
+
+        if (!await tryClaim(id))
+        {
+            throw AdminHttpException.Of(
+                Protocol.ErrorCode.NetworkException,
+                "The request was sent again after its response was lost, and the node has ignored the copy");
         }
     }
 

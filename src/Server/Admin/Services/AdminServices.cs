@@ -111,6 +111,8 @@ internal sealed class AdminServices : IDisposable
 
     public required HttpBudget Budget { get; init; }
 
+    public required RequestIds RequestIds { get; init; }
+
     public required LocalRegistry Registry { get; init; }
 
     /// <summary>Null without tiered storage.</summary>

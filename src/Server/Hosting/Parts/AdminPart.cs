@@ -77,11 +77,13 @@ internal sealed class AdminPart(
         CpuShare share = new(node.Config.GetInt(OwnConfigs.SearchCpuPercent), CountTraffic, TimeProvider.System);
         HttpBudget budget = new(BytePool.HeapLimitBytes, share, TimeProvider.System);
         LocalRegistry registry = node.Part<RegistryPart>()!.Registry;
+        RequestIds requestIds = new(node, TimeProvider.System);
 
         // A node without an endpoint needs the services only when someone asks for the health.
         _services = new(() => new AdminServices(node, TimeProvider.System, options, listeners, logins)
         {
             Budget = budget,
+            RequestIds = requestIds,
             Registry = registry,
             Store = Store,
             Stores = Stores,
@@ -108,6 +110,7 @@ internal sealed class AdminPart(
         {
             own.Serve(kind, OwnMessages.NodeSample, (question, _) => Task.Run(() => SampleAsync(question)));
             own.Serve(kind, OwnMessages.AwaitMetadata, (digits, _) => ClusterLogout.RespondAsync(node, digits));
+            own.Serve(kind, OwnMessages.RequestId, (id, _) => Task.FromResult(requestIds.Respond(id)));
         }
 
         foreach (var one in new[] { OwnMessages.MirrorStatus, OwnMessages.MirrorCommand, OwnMessages.MirrorForward })

@@ -27,6 +27,7 @@ internal sealed class ManualScraper : IDisposable
         _services = new(node, time, options, [], new(node, _security, options, time, NullLogger.Instance))
         {
             Budget = null!,
+            RequestIds = null!,
             Registry = null!,
             Stores = null!,
             Mirrors = null!,

@@ -34,9 +34,13 @@ function checkNames(path) {
   if (name) throw Object.assign(new Error(`A browser cannot send the name "${name}". Use the CLI.`), { status: 400 });
 }
 
-async function send(method, path, body, signal, seen) {
+// A page on plain HTTP has no crypto.randomUUID.
+const newId = () =>
+  Array.from(crypto.getRandomValues(new Uint8Array(16)), byte => byte.toString(16).padStart(2, '0')).join('');
+
+async function send(method, path, body, signal, conditions) {
   checkNames(path);
-  const headers = { 'content-type': 'application/json', ...seen && { 'if-match': seen } };
+  const headers = { 'content-type': 'application/json', ...conditions };
   const response = await fetch(path, { method, signal, headers, body: stringify(body) }).catch(unreachable);
   if (response.ok) return response;
   if (response.status === 401 && path !== '/v1/session') emit('unauthorized');
@@ -50,8 +54,8 @@ export const refusalOf = ({ error_code: code, message }, status) =>
 
 /** Sends a request that changes nothing. Returns the body as `result`, and the `warnings` of the node. A dry run can
  *  also return the `state` that it has found. */
-export async function ask(method, path, body, signal, seen) {
-  const response = await send(method, path, body, signal, seen), text = await response.text().catch(unreachable);
+export async function ask(method, path, body, signal, conditions) {
+  const response = await send(method, path, body, signal, conditions), text = await response.text().catch(unreachable);
   const warnings = JSON.parse(`[${response.headers.get('kraftsharp-warning') ?? ''}]`);
   return { result: text ? parse(text) : null, warnings, state: response.headers.get('etag') };
 }
@@ -68,8 +72,10 @@ export function failureOfWrite(cause) {
  *  as `seen`, the node rejects the change if the state is another one by then. */
 export async function change(method, path, body, signal, seen) {
   if (method === 'GET' || /[?&]dry_run=true/.test(path)) return ask(method, path, body, signal);
+  // A browser sends a request again if its connection is reset. The nodes know such a copy by the id.
+  const conditions = { 'kraftsharp-request-id': newId(), ...seen && { 'if-match': seen } };
   try {
-    return await ask(method, path, body, AbortSignal.timeout(WRITE_TIMEOUT_MS), seen);
+    return await ask(method, path, body, AbortSignal.timeout(WRITE_TIMEOUT_MS), conditions);
   } catch (error) {
     throw failureOfWrite(error);
   }

@@ -17,7 +17,9 @@ install_program "$tree"
 install_kafka_commands "$tree/usr/lib/kraftsharp/bin" ''
 install_kafka_commands "$tree/usr/lib/kraftsharp/bin" .sh
 install -D -t "$tree/DEBIAN" "$files"/{postinst,prerm,postrm}
-install -D -m 644 -t "$tree/etc/kraftsharp" "$files/server.properties"
+# This is no conffile, or dpkg would stop an upgrade and offer to replace a cluster's config with that of one node.
+install -D -m 644 -t "$tree/usr/share/kraftsharp" "$files/server.properties"
+install -d "$tree/etc/kraftsharp"
 install -D -m 644 -t "$tree/lib/systemd/system" "$files"/*.{service,timer}
 install -D -m 644 -t "$tree/usr/share/man/man1" "$files/kraftsharp.1"
 install -D -m 644 "$files/lintian-overrides" "$tree/usr/share/lintian/overrides/kraftsharp"
@@ -32,7 +34,6 @@ kraftsharp ($package_version) stable; urgency=medium
  -- $maintainer  $(date -uR -d "@$SOURCE_DATE_EPOCH")
 TEXT
 gzip -9n usr/share/doc/kraftsharp/{NEWS,changelog} usr/share/man/man1/*
-echo /etc/kraftsharp/server.properties >DEBIAN/conffiles
 find lib usr -type f -print0 | LC_ALL=C sort -z | xargs -0 md5sum >DEBIAN/md5sums
 cat >DEBIAN/control <<TEXT
 Package: kraftsharp

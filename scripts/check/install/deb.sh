@@ -23,8 +23,9 @@ passed "dpkg -i, systemd-analyze verify, the unit's command as its user"
 echo num.partitions=7 >>$config
 dpkg-deb -R "$package" next
 sed -i 's/^Version: .*/&.1/' next/DEBIAN/control
+echo '# The next release ships another config.' >>"$(find next -name server.properties)"
 dpkg-deb -Znone -b next next.deb >>dpkg.log
-dpkg -i next.deb >>dpkg.log
+dpkg -i next.deb </dev/null >>dpkg.log
 stop service
 start_service
 expect_records localhost:9092 hello

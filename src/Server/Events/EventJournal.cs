@@ -1,6 +1,7 @@
 using System.Threading.Channels;
 using KRaftSharp.Broker.Events;
 using KRaftSharp.Log.Conditions;
+using KRaftSharp.Log.Space;
 using KRaftSharp.Log.Storage;
 using KRaftSharp.Protocol.Scheduling;
 
@@ -10,7 +11,7 @@ namespace KRaftSharp.Server.Events;
 /// <remarks>One background task appends the new events, so no request waits for the disk. It replaces the whole file at
 /// the start, after a failure, and when the file has doubled. So the file has at most about twice the events that
 /// the <see cref="EventLog"/> keeps. It is a plain file next to <c>meta.properties</c>, where Apache Kafka and older
-/// releases ignore it.</remarks>
+/// releases ignore it. It leaves the last space of a full disk to the metadata log and the committed offsets.</remarks>
 internal sealed class EventJournal : IAsyncDisposable
 {
     public const string FileName = "kraftsharp-events.jsonl";
@@ -31,9 +32,13 @@ internal sealed class EventJournal : IAsyncDisposable
     private readonly EventLog _events;
     private readonly IStorage _storage;
     private readonly ConditionBoard _conditions;
+    private readonly DirectorySpace? _space;
     private readonly string _path;
     private readonly ITimer _retry;
     private Task _writing = Task.CompletedTask;
+
+    // After a failure, each attempt formats all events. So only the timer starts the next one, not each new event.
+    private volatile bool _awaitsRetry;
 
     // Only the background task uses these. Without a last id, its next write replaces the file.
     private long? _lastId;
@@ -47,7 +52,8 @@ internal sealed class EventJournal : IAsyncDisposable
         _storage = storage;
         _conditions = conditions;
         _path = $"{directory}/{FileName}";
-        _retry = time.CreateTimer(_ => Wake(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        _space = (storage as GuardedStorage)?.Find(_path);
+        _retry = time.CreateTimer(_ => Retry(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         try
         {
             events.Restore(storage.FileExists(_path) ? EventLines.Parse(storage.ReadAllBytes(_path)) : []);
@@ -69,6 +75,7 @@ internal sealed class EventJournal : IAsyncDisposable
     /// <summary>Waits for the last events to be stored, unless the disk hangs.</summary>
     public async ValueTask DisposeAsync()
     {
+        Retry();
         _wakes.Writer.TryComplete();
         await _writing.WaitAsync(CloseTimeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await _retry.DisposeAsync();
@@ -76,9 +83,15 @@ internal sealed class EventJournal : IAsyncDisposable
 
     private void Wake() => _wakes.Writer.TryWrite(true);
 
+    private void Retry()
+    {
+        _awaitsRetry = false;
+        Wake();
+    }
+
     private async Task WriteAllAsync()
     {
-        await foreach (bool _ in _wakes.Reader.ReadAllAsync())
+        await foreach (bool _ in _wakes.Reader.ReadAllAsync().Where(_ => !_awaitsRetry))
         {
             try
             {
@@ -88,6 +101,7 @@ internal sealed class EventJournal : IAsyncDisposable
             catch (StorageException error)
             {
                 _lastId = null;
+                _awaitsRetry = true;
                 _conditions.Raise(Unsaved, _path, new(error.Message));
                 _retry.Change(RetryDelay, Timeout.InfiniteTimeSpan);
             }
@@ -101,15 +115,27 @@ internal sealed class EventJournal : IAsyncDisposable
         long? newestId = entries.LastOrDefault()?.Event?.Id;
         if (_lastId is null)
         {
+            // At the start, the node has not measured the space yet.
+            _space?.Refresh();
+            RequireRoom(lines.Length);
             _storage.WriteAtomically(_path, lines);
             _replacedBytes = lines.Length;
             _lastId = newestId ?? 0;
             return;
         }
 
+        RequireRoom(lines.Length);
         using IStorageFile file = _storage.Open(_path, StorageOpenMode.Existing);
         file.Write(lines, file.Length);
         file.Flush();
         _lastId = file.Length > Math.Max(MinReplacedBytes, 2 * _replacedBytes) ? null : newestId ?? _lastId;
+    }
+
+    private void RequireRoom(long bytes)
+    {
+        if (_space?.HasRoom(SpaceUse.Upkeep, bytes) == false)
+        {
+            throw new StorageException($"The disk has no room for {_path}");
+        }
     }
 }

@@ -1,5 +1,6 @@
 using KRaftSharp.Broker.Events;
 using KRaftSharp.Log.Conditions;
+using KRaftSharp.Log.Space;
 using KRaftSharp.Server.Events;
 using KRaftSharp.Testing;
 using KRaftSharp.Testing.Storage;
@@ -54,7 +55,7 @@ public sealed class EventJournalTests
             }
         }
 
-        Assert.InRange(Stored().Count(letter => letter == '\n'), 2000, 7000);
+        Assert.InRange(Stored().Count(letter => letter == '\n'), events.Read().Events.Count, 7000);
         await RunAsync(_ => { });
         EventLog restarted = await RunAsync(_ => { });
         Assert.Equal(events.Read().Events, restarted.Read().Events);
@@ -113,6 +114,46 @@ public sealed class EventJournalTests
 
         await Wait.UntilAsync(() => Advance() && _board.Read() is []);
         Assert.Contains("one", Stored());
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Disk_IsFull_KeepsItsLastSpaceForTheLogsUntilThereIsRoom(bool isFullAtStart)
+    {
+        await RunAsync(log => log.Add(Change("old")));
+        int measurements = 0;
+        long free = isFullAtStart ? 1000 : 1 << 20;
+        _storage.OnSpace = (_, _) =>
+        {
+            Interlocked.Increment(ref measurements);
+            return (1 << 20, Volatile.Read(ref free));
+        };
+        DirectorySpace space = new(_storage, "/data", reserveBytes: 16_000);
+        EventLog events = EventLog.Detached(_time);
+        await using EventJournal journal = new(events, new GuardedStorage(_storage, [space]), "/data", _board, _time);
+        events.Add(Change("first"));
+        journal.Start();
+        if (!isFullAtStart)
+        {
+            await Wait.UntilAsync(() => Stored().Contains("first"));
+            Volatile.Write(ref free, 1000);
+            space.Refresh();
+        }
+
+        int before = Volatile.Read(ref measurements);
+        for (int i = 0; i < 1000; i++)
+        {
+            events.Add(Change("new"));
+            await Task.Yield();
+        }
+
+        Assert.InRange(Volatile.Read(ref measurements) - before, 0, 2);
+        await Wait.UntilAsync(() => Advance() && _board.Read() is [{ Code: "events-unsaved" }]);
+        Assert.Equal((!isFullAtStart, false), (Stored().Contains("first"), Stored().Contains("new")));
+        Volatile.Write(ref free, 1 << 20);
+        await Wait.UntilAsync(() => Advance() && _board.Read() is []);
+        Assert.Contains("new", Stored());
     }
 
     private static NodeEvent Change(string what) => new(EventKinds.Change, "cluster", what);

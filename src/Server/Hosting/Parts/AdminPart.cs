@@ -1,5 +1,6 @@
 using System.Text.Json;
 using KRaftSharp.Broker.Config;
+using KRaftSharp.Broker.Formatting;
 using KRaftSharp.Broker.Network;
 using KRaftSharp.Broker.Network.Listeners;
 using KRaftSharp.Broker.Network.Requests;
@@ -44,8 +45,8 @@ internal sealed class AdminPart(
         node.Conditions, TimeProvider.System);
 
     private readonly EventJournal _journal = new(
-        node.Watching.Events, node.Environment.Storage, node.Config.MetadataDirectory, node.Conditions,
-        TimeProvider.System);
+        node.Watching.Events, node.Environment.Storage, StorageDirectory.Absolute(node.Config.MetadataDirectory),
+        node.Conditions, TimeProvider.System);
 
     private readonly HangingWatch _hanging = new(node, TimeProvider.System);
     private readonly NodeBalancer _balancer = new(node);

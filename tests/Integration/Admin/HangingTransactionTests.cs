@@ -46,6 +46,22 @@ public sealed class HangingTransactionTests
         await producer.CommitTransactionAsync();
     }
 
+    [Fact]
+    public async Task Transaction_HangsAndItsFirstRecordsAreDeleted_IsFoundAndAborted()
+    {
+        await using KafkaTestCluster cluster = await KafkaTestCluster.StartAsync(Options);
+        await cluster.CreateTopicAsync("stuck");
+        Assert.True(await StrayWrite.TrySendAsync(cluster.BootstrapServers, "stuck", producerId: 4711));
+        await cluster.ProduceAsync("stuck", null, "deleted");
+        await cluster.ProduceAsync("stuck", null, "blocked");
+        Assert.Equal(0, (await RunAsync(cluster, "topics delete-records stuck:0 --before-offset 2 --yes")).Code);
+
+        await Wait.UntilAsync(async () => (await HealthAsync(cluster)).Contains("transactions abort stuck:0"));
+
+        await AbortAsync(cluster, "stuck", 204);
+        await Wait.UntilAsync(async () => !(await HealthAsync(cluster)).Contains("hanging-transaction"));
+    }
+
     private static Task<ToolRun> RunAsync(KafkaTestCluster cluster, string line) =>
         ToolCluster.RunLineAsync(line, cluster.BootstrapServers);
 

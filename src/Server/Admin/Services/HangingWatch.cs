@@ -1,5 +1,6 @@
 using KRaftSharp.Broker.Node;
 using KRaftSharp.Client;
+using KRaftSharp.Log;
 using KRaftSharp.Log.Conditions;
 using KRaftSharp.Operations.Transactions;
 using KRaftSharp.Protocol.Scheduling;
@@ -91,19 +92,21 @@ internal sealed class HangingWatch(KafkaNode node, TimeProvider time) : IDisposa
         from replica in node.Replicas?.Partitions ?? []
         where replica.Log.LastStableOffset < replica.Log.HighWatermark
         select new TopicPartition(replica.TopicPartition.Topic, replica.TopicPartition.Partition) into partition
-        let offset = StableOffsetOf(partition)
+        let offset = LogOf(partition)?.LastStableOffset
         where offset is not null
         let rounds = _stalls.TryGetValue(partition, out var last) && last.Offset == offset ? last.Rounds + 1 : 0
         select (partition, (offset.Value, rounds))).ToDictionary();
 
     /// <summary>Returns null unless this node leads the partition.</summary>
-    private long? StableOffsetOf(TopicPartition partition) =>
+    private PartitionLog? LogOf(TopicPartition partition) =>
         node.Image.Topics.Partition(partition.Topic, partition.Partition)?.Leader == node.Config.NodeId
-            ? node.Replicas?.Get(new(partition.Topic, partition.Partition))?.Log.LastStableOffset
+            ? node.Replicas?.Get(new(partition.Topic, partition.Partition))?.Log
             : null;
 
-    // This ends a finding at once after an abort, and does not wait for the next round.
-    private bool IsOpen(OpenTransaction one) => StableOffsetOf(one.Partition) <= one.StartOffset;
+    // This ends a finding at once after an abort, and does not wait for the next round. If retention has deleted the
+    // first records of a transaction, the last stable offset stays at the start of the log.
+    private bool IsOpen(OpenTransaction one) =>
+        LogOf(one.Partition) is { } log && log.LastStableOffset <= Math.Max(one.StartOffset, log.LogStartOffset);
 
     private void Report(List<OpenTransaction> confirmed)
     {

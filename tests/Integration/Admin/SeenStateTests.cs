@@ -50,6 +50,26 @@ public sealed class SeenStateTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Group_CommitsAfterThePreview_StopsOnlyTheChangesOfThoseOffsets()
+    {
+        await _cluster.CreateTopicAsync("orders");
+        await _cluster.CreateTopicAsync("busy");
+        await _cluster.ProduceAsync("busy", null, "v");
+        const string Reset = """POST /v1/groups/g/offsets:reset? {"to":"earliest","topics":["orders"]}""";
+        string commit = Reset.Replace("orders", "busy");
+        await SendAsync(commit, 200);
+        string? seen = await SendAsync(Reset.Replace("?", "?dry_run=true"), 200);
+
+        await CheckAsync("DELETE /v1/groups/g?", CommitAndResetAsync, 204);
+
+        async Task CommitAndResetAsync()
+        {
+            await SendAsync(commit.Replace("earliest", "latest"), 200);
+            await SendAsync(Reset, 200, seen);
+        }
+    }
+
+    [Fact]
     public async Task Voters_ChangeAfterThePreviewOfARemoval_KeepTheVoter()
     {
         await Wait.UntilAsync(async () => (await RunAsync("features upgrade kraft.version=1")).Code == 0);

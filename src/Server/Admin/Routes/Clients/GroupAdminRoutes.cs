@@ -1,3 +1,4 @@
+using KRaftSharp.Client;
 using KRaftSharp.Operations;
 using KRaftSharp.Operations.Resetting;
 using KRaftSharp.Protocol;
@@ -78,6 +79,8 @@ internal sealed class GroupAdminRoutes(AdminServices services)
                 ErrorCode.NonEmptyGroup, $"Group {group.Group.Id} has members: stop them before deleting it");
         }
 
+        GroupOffsets? offsets = await new ResetFacts(services, call.Caller).FindGroupAsync(group.Group.Id);
+        ConfirmOffsets(call, group.Group.Id, offsets?.Committed.AsEnumerable() ?? []);
         if (!call.IsDryRun)
         {
             await services.Groups.DeleteAsync(group.Group.Id);
@@ -107,9 +110,8 @@ internal sealed class GroupAdminRoutes(AdminServices services)
             throw AdminHttpException.Of(error);
         }
 
-        call.ConfirmSeen(
-            $"The offsets of group {group} have changed since the preview",
-            plan.Before.Select(one => $"{one.Key} {one.Value}"));
+        // Consumers that assign their own partitions are no members, and can go on committing the other offsets.
+        ConfirmOffsets(call, group, plan.Before.IntersectBy(plan.After.Select(one => one.Key), one => one.Key));
         call.Review(plan.Effects);
         if (!call.IsDryRun && plan.After.Count > 0)
         {
@@ -125,6 +127,11 @@ internal sealed class GroupAdminRoutes(AdminServices services)
             one.Key.Topic, one.Key.Partition, plan.Before.TryGetValue(one.Key, out long old) ? old : null, one.Value))];
         return AdminResponse.Ok(changes, AdminJson.Default.IReadOnlyListOffsetChange);
     }
+
+    private static void ConfirmOffsets(
+        AdminCall call, string group, IEnumerable<KeyValuePair<TopicPartition, long>> offsets) => call.ConfirmSeen(
+        $"The offsets of group {group} have changed since the preview",
+        offsets.Select(one => $"{one.Key} {one.Value}"));
 
     private int PartitionsOf(string name) =>
         services.Image.Topics.TryGet(name, out TopicImage? topic) ? topic.Partitions.Count : 0;

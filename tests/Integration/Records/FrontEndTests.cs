@@ -128,6 +128,9 @@ public sealed class FrontEndTests(RecordsNode node) : IAsyncLifetime
     [InlineData(
         "topics delete-records __consumer_offsets --all --dry-run", "DELETE /v1/topics/__consumer_offsets/records", "",
         "internal")]
+    [InlineData(
+        "topics delete-records compacted:0 --all --dry-run",
+        "DELETE /v1/topics/compacted/partitions/0/records?all=true", "", "is compacted")]
     [InlineData("partitions elect t:9", "POST /v1/elections", "{'partitions':[{'topic':'t','partition':9}]}", "")]
     [InlineData(
         "partitions reassign t:0 --brokers 7 --execute", "POST /v1/reassignments",

@@ -1,4 +1,11 @@
+using System.Collections.Concurrent;
+using KRaftSharp.Client;
+using KRaftSharp.Client.Admin;
 using KRaftSharp.Client.Producer;
+using KRaftSharp.Operations;
+using KRaftSharp.Operations.Transactions;
+using KRaftSharp.Protocol.Messages;
+using KRaftSharp.Server.Admin.Services;
 using KRaftSharp.Testing;
 using KRaftSharp.Tests.Integration.Tool;
 
@@ -62,6 +69,26 @@ public sealed class HangingTransactionTests
         await Wait.UntilAsync(async () => !(await HealthAsync(cluster)).Contains("hanging-transaction"));
     }
 
+    [Fact]
+    public async Task Watch_MissesTheCoordinatorInOneRound_ReportsOnlyAfterTheSecond()
+    {
+        await using KafkaTestCluster cluster = await KafkaTestCluster.StartAsync(Options);
+        await cluster.CreateTopicAsync("stuck");
+        Assert.True(await StrayWrite.TrySendAsync(cluster.BootstrapServers, "stuck", producerId: 4711));
+        ManualTime time = new();
+        using HangingWatch watch = new(cluster.Nodes[0].Node!, time);
+        ConcurrentQueue<bool> wasReported = [];
+        watch.Start(() => new WithoutCoordinator(() => wasReported.Enqueue(watch.Read() is not null)));
+
+        await Wait.UntilAsync(() =>
+        {
+            time.Advance(3000);
+            return wasReported.Count >= 3;
+        });
+
+        Assert.Equal([false, false, true], wasReported.Take(3));
+    }
+
     private static Task<ToolRun> RunAsync(KafkaTestCluster cluster, string line) =>
         ToolCluster.RunLineAsync(line, cluster.BootstrapServers);
 
@@ -76,5 +103,23 @@ public sealed class HangingTransactionTests
         string text = await response.Content.ReadAsStringAsync();
         Assert.True((int)response.StatusCode == status, text);
         return text;
+    }
+
+    private sealed class WithoutCoordinator(Action onListing) : ITransactionCluster
+    {
+        public Task<IReadOnlyList<ProducerDescription>> DescribeProducersAsync(TopicPartition partition) =>
+            Task.FromResult<IReadOnlyList<ProducerDescription>>([new(4711, 0, 0, 0, 0, 0)]);
+
+        public Task<IReadOnlyList<TransactionListing>> ListAsync(long[] producerIds)
+        {
+            onListing();
+            return Task.FromResult<IReadOnlyList<TransactionListing>>([]);
+        }
+
+        public Task<IReadOnlyList<TopicPartition>?> FindPartitionsAsync(string transactionalId) =>
+            Task.FromResult<IReadOnlyList<TopicPartition>?>(null);
+
+        public Task<TopicCopies> FindCopiesAsync(IEnumerable<string> topics) =>
+            Task.FromResult(new TopicCopies(new MetadataResponse()));
     }
 }

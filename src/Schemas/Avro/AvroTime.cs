@@ -72,13 +72,13 @@ internal sealed partial record AvroTime(bool HasDate, bool HasTime, bool HasZone
         };
     }
 
-    /// <summary>Returns a clause if a timestamp is in the first 48 days of 1970, and would be between 2001 and 2100 in
-    /// a coarser unit. Whoever means such a time can write it as text.</summary>
+    /// <summary>Returns a clause if a timestamp would be between 2001 and 2100 in another unit. In its own, it is then
+    /// in the first 48 days of 1970, which can be written as text, or after the year 30000.</summary>
     public string? Mistake(long number)
     {
-        for (int digits = 0; HasDate && digits < Digits; digits += 3)
+        for (int digits = 0; HasDate && HasTime && digits / 3 < UnitNames.Length; digits += 3)
         {
-            if (number / (long)Math.Pow(10, digits) is >= FirstLikelySecond and < LastLikelySecond)
+            if (digits != Digits && number / (long)Math.Pow(10, digits) is >= FirstLikelySecond and < LastLikelySecond)
             {
                 return $"looks like Unix {UnitNames[digits / 3]}, but its field has {UnitNames[Digits / 3]}; convert "
                     + $"it, or write the time as text, as in {Example}";

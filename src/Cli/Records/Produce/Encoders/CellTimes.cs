@@ -59,10 +59,14 @@ internal sealed partial class CellTimes(JsonOutput json, CsvLayout layout)
     [GeneratedRegex(@"\A[-0-9]{10}T[:0-9]{8}(\.[0-9]+)?(Z|[+-][0-9]{2}:[0-9]{2})\z")]
     private static partial Regex Rfc3339();
 
+    [GeneratedRegex(@"\A(19|20)[0-9]{2}[01][0-9][0-3][0-9][0-2][0-9]([0-5][0-9]){2}([0-9]{3})?\z")]
+    private static partial Regex CompactTime();
+
     // A number in a column of dates may be 20260131, or Excel's count of days since 1900. So only a timestamp can be
-    // given as a number.
+    // given as a number, unless its digits spell a date and a time, as in 20260131103000.
     private static long? UnixTimeOf(CellType type, string text) =>
         type is { Kind: CellKind.Time, Time: { HasDate: true, HasTime: true } } && text.Length >= 10
+        && !CompactTime().IsMatch(text)
         && long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out long number) ? number : null;
 
     // The date is the whole text, or the part before the time of day.

@@ -7,6 +7,9 @@ namespace KRaftSharp.Cli.Records.Produce.Reading;
 /// <summary>Reads each line of the input as a record.</summary>
 internal sealed class LineRecords(LineReader lines, RecordParser parser, ReadingPass pass) : IRecordReader
 {
+    // A live pipe can bring its second line hours after the first, which must not wait that long.
+    private static readonly TimeSpan SecondLineWait = TimeSpan.FromSeconds(1);
+
     private readonly LineDoubts? _doubts = pass.Request.Format is null ? new(pass) : null;
 
     private readonly bool _isJson = pass.Request.KeyField is not null || LineDoubts.IsNamedJson(pass.Request)
@@ -16,6 +19,7 @@ internal sealed class LineRecords(LineReader lines, RecordParser parser, Reading
 
     // The next line that is not empty, if it has been read ahead. All lines between it and Line are empty.
     private ReadOnlyMemory<byte>? _ahead;
+    private Task _peek = Task.CompletedTask;
     private bool _hasRecords;
     private bool _hasToldOfEmpty;
 
@@ -25,6 +29,7 @@ internal sealed class LineRecords(LineReader lines, RecordParser parser, Reading
 
     public async ValueTask<ProducerRecord?> ReadAsync(CancellationToken cancellation)
     {
+        await _peek;
         do
         {
             if ((_ahead is null ? await lines.ReadAsync(cancellation) : TakeAhead()) is not { } line)
@@ -127,7 +132,10 @@ internal sealed class LineRecords(LineReader lines, RecordParser parser, Reading
 
         if (_doubts is not null && _doubts.MayBeHeader(_line.Span))
         {
-            ReadOnlyMemory<byte>? second = await PeekAsync(cancellation);
+            Task<ReadOnlyMemory<byte>?> peek = PeekAsync(cancellation).AsTask();
+            _peek = peek;
+            await Task.WhenAny(peek, Task.Delay(pass.IsFile ? Timeout.InfiniteTimeSpan : SecondLineWait, cancellation));
+            ReadOnlyMemory<byte>? second = peek.IsCompleted ? await peek : null;
             _doubts.RefuseTable(_line.Span, second.GetValueOrDefault().Span);
         }
     }

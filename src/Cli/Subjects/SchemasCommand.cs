@@ -65,9 +65,14 @@ internal sealed class SchemasCommand(ClusterOptions options)
         _ => null,
     };
 
-    private SchemaDefinition ReadFile(ToolContext context) =>
-        SchemaFiles.Read(
-            context.Required(_file), SchemaFiles.TypeOf(context.Value(_format)), context.Value(_references));
+    private SchemaDefinition ReadFile(ToolContext context)
+    {
+        string file = context.Required(_file);
+        Usage.RejectIf(
+            !Path.Exists(file) && File.Exists(context.Value(_subject)),
+            $"there is no file '{file}'; give the subject first, and then the file");
+        return SchemaFiles.Read(file, SchemaFiles.TypeOf(context.Value(_format)), context.Value(_references));
+    }
 
     private Command List() => With(
         new("list", "List the subjects with their latest version, or the versions of one subject") { _anySubject },

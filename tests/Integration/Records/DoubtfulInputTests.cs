@@ -30,10 +30,12 @@ public sealed class DoubtfulInputTests(RecordsNode node) : IDisposable
     [InlineData("a.jsonl", "{'id':1}\n{'n':'Müller'}", "--encoding")]
     [InlineData("a.txt", "Meier\nMüller", "line 2: the text is not UTF-8")]
     [InlineData(null, "a\0b\0", "--encoding")]
+    [InlineData("a.log", "\u001f\u008b\n", "gunzip")]
     [InlineData("a.xlsx", "PK\u0003\u0004\n", "spreadsheet")]
     [InlineData("a.csv", "Kunden\nname;ort\nAnn;Ulm", "--format csv")]
     [InlineData("a.csv", "1;'a\nb'", "--format csv")]
     [InlineData(null, "id;name\n1;Ann", "--format csv")]
+    [InlineData(null, "{'topic':'t','partition':0,'offset':7,'key':'k','value':'v'}", "--format json")]
     public async Task Input_ThatIsNoRecordInEachLine_IsRefusedUnlessTheFormatIsGiven(
         string? name, string text, string hint)
     {
@@ -51,6 +53,8 @@ public sealed class DoubtfulInputTests(RecordsNode node) : IDisposable
     [InlineData(null, "\n{'id':1}\n\n \n{'id':2}\n\n", "{'id':1}|{'id':2}")]
     [InlineData(null, "\na\n\n\nb\n\n\n", "|a|||b")]
     [InlineData(null, "\n", "")]
+    [InlineData(null, "null", "null")]
+    [InlineData(null, "{'topic':'t','value':1}", "{'topic':'t','value':1}")]
     [InlineData(null, "{'id':1}\n  at Main()\n[INFO] up", "{'id':1}|  at Main()|[INFO] up")]
     [InlineData(null, "a,b\n\nc,d", "a,b||c,d")]
     [InlineData(null, "hello, world\nport, 80", "hello, world|port, 80")]
@@ -64,6 +68,10 @@ public sealed class DoubtfulInputTests(RecordsNode node) : IDisposable
 
         Assert.Equal(expected.Replace('\'', '"').Split('|'), await ValuesAsync());
     }
+
+    [Fact]
+    public async Task Register_WithTheFileBeforeTheSubject_GivesTheOrder() => Assert.Contains(
+        "the subject first", (await node.RunAsync($"schemas register {await WriteAsync("v.avsc", "")} v")).Error);
 
     [Fact]
     public async Task Lines_WithTheirEncoding_AreStoredAsUtf8()
@@ -101,6 +109,17 @@ public sealed class DoubtfulInputTests(RecordsNode node) : IDisposable
             $" --key alice --command-config {await WriteAsync("c", "partitioner=consistent_random")}", "new");
 
         Assert.Equal("55", (await node.DoAsync($"consume {_topic} -o 0 -e -f %p")).Output);
+    }
+
+    [Fact]
+    public async Task Null_AsTextForACompactedTopic_NeedsTheFormat()
+    {
+        await node.DoAsync($"topics create {_topic} -c cleanup.policy=compact");
+
+        await RefuseAsync(" -k :", "alice:null", "--tombstone");
+        await ProduceAsync(" -k : -f string", "alice:null");
+
+        Assert.Equal(["null"], await ValuesAsync());
     }
 
     [Fact]
@@ -157,6 +176,7 @@ public sealed class DoubtfulInputTests(RecordsNode node) : IDisposable
 
     [Theory]
     [InlineData(" -f protobuf", """{"id":1}""", "--message Order")]
+    [InlineData(" -f csv --date-format yyyyMMddHHmm", "id\n1", "takes only the date")]
     [InlineData(" -f csv", "id\n1", "several Protobuf messages (Line, Order)")]
     [InlineData(" -f csv --registry http://127.0.0.1:PORT", "id\n1", "--value-format string")]
     public async Task Schema_ThatIsOpen_IsAskedFor(string options, string input, string hint)

@@ -68,6 +68,10 @@ internal sealed class CsvOptions
         Usage.RejectIf(
             dates is not null && !"yMd".All(dates.Contains),
             $"--date-format needs y for the year, M for the month and d for the day, as in dd.MM.yyyy, not '{dates}'");
+        Usage.RejectIf(
+            dates.AsSpan().ContainsAny("Hhms"),
+            "--date-format takes only the date, as in dd.MM.yyyy; in a cell, a time such as 9:30 or 21:30:15 can "
+            + "follow it");
         return new()
         {
             Delimiter = DelimiterOf(context.Value(_delimiter)),

@@ -37,6 +37,21 @@ internal sealed class JsonParser(ShownRecords? shown = null, Action<string>? war
     /// <summary>Converts the text of <c>value</c> in the same way.</summary>
     public PartEncoder Value { get; init; } = text => text;
 
+    /// <summary>True for a line as <c>consume</c>, <c>search</c> and kcat print it: it has the place of a record, and
+    /// no field that a record lacks.</summary>
+    public static bool IsPrinted(ReadOnlySpan<byte> line)
+    {
+        try
+        {
+            Dictionary<string, JsonProperty> fields = ReadFields(JsonElement.Parse(line), isHeader: false);
+            return fields.ContainsKey("topic") && fields.ContainsKey("partition") && fields.ContainsKey("offset");
+        }
+        catch (Exception error) when (error is JsonException or InvalidOperationException or FormatException)
+        {
+            return false;
+        }
+    }
+
     public override ProducerRecord Parse(ReadOnlyMemory<byte> line, ProducerRecord template)
     {
         try

@@ -24,10 +24,16 @@ internal sealed class LineDoubts(ReadingPass pass)
         text.TrimStart(" \t"u8) is [(byte)'{', .. var rest]
         && rest.TrimStart(" \t"u8) is [] or [(byte)'"' or (byte)'}', ..];
 
-    /// <summary>Refuses the first bytes of the formats of Excel and LibreOffice: a ZIP file or a compound file.
-    /// </summary>
-    public static void RefuseWorkbook(ReadOnlySpan<byte> start)
+    /// <summary>Refuses the first bytes of gzip, and of the formats of Excel and LibreOffice: a ZIP file or a compound
+    /// file.</summary>
+    public static void RefusePacked(ReadOnlySpan<byte> start)
     {
+        if (start is [0x1F, 0x8B, ..])
+        {
+            throw new ToolException(
+                "the input is packed with gzip", "pass it through gunzip, or give --file a name that ends in .gz");
+        }
+
         if (start is [(byte)'P', (byte)'K', 3, 4, ..] or [0xD0, 0xCF, 0x11, 0xE0, ..])
         {
             throw new ToolException(
@@ -127,6 +133,13 @@ internal sealed class LineDoubts(ReadingPass pass)
             throw new ToolException(
                 "the input is binary, or text that is not UTF-8",
                 $"{TextFile.EncodingHint}; --whole sends the input as one record, and {AsItIs}");
+        }
+
+        if (pass.Request.KeyField is null && BeginsObject(line) && JsonParser.IsPrinted(line))
+        {
+            throw new ToolException(
+                "the input is a dump of records, and each would become a value together with its topic and offset",
+                $"--format json restores their keys, values and headers; {AsItIs}");
         }
 
         if (value.TrimStart(" \t"u8) is [(byte)'{' or (byte)'[', ..] && ErrorIn(value, isWhole: false) is null

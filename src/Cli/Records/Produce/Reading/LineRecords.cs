@@ -124,7 +124,7 @@ internal sealed class LineRecords(LineReader lines, RecordParser parser, Reading
             return;
         }
 
-        LineDoubts.RefuseWorkbook(_line.Span);
+        LineDoubts.RefusePacked(_line.Span);
         if (parser.Doubt(_line.Span) is { } doubt)
         {
             throw doubt;

@@ -1,3 +1,4 @@
+using System.Text;
 using KRaftSharp.Cli.Output;
 using KRaftSharp.Cli.Records.Produce.Options;
 using KRaftSharp.Cli.Records.Produce.Target;
@@ -51,6 +52,14 @@ internal sealed class RecordChecks(
         if (record.Partition is { } partition)
         {
             await topic.RequirePartitionAsync(partition, _hasSent);
+        }
+
+        if (request.Format is null && topic.Limits is { IsCompacted: true }
+            && Ascii.EqualsIgnoreCase(record.Value.GetValueOrDefault().Span, "null"u8))
+        {
+            throw new ToolException(
+                $"the value null would be stored as text, and delete no key of the compacted topic '{request.Topic}'",
+                "--key KEY --tombstone deletes a key, and --format string sends the text");
         }
 
         await forms.CheckAsync(record);

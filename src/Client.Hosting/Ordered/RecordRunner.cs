@@ -347,15 +347,16 @@ internal sealed class RecordRunner : LaneRunner
     }
 
     /// <summary>Returns up to <paramref name="count"/> records that may be tried ahead of a suspect.</summary>
-    /// <remarks>Records of its own key must not succeed before it. But if no others exist, a bad record would wait for
-    /// proof permanently. So they are tried once it has waited for as long as all its retries would have taken.
-    /// </remarks>
+    /// <remarks>Records of its own key must not succeed before it. But if no other key can succeed, a bad record would
+    /// wait for proof permanently. So keys may repeat once it has waited for as long as all its retries would have
+    /// taken. A transient error of several keys is an outage, at whose end this would blame good records.</remarks>
     private ConsumerRecord[] WitnessesOf(Suspect suspect, KeyLane lane, int count)
     {
         ConsumerRecord[] ofOtherKeys = Following(mayRepeatKeys: false);
-        return ofOtherKeys.Length == 0 && suspect.Waited >= _longestRetry && _judge.WaitsAlone(suspect)
-            ? Following(mayRepeatKeys: true)
-            : ofOtherKeys;
+        bool lacksWitness = suspect.IsTransient
+            ? ofOtherKeys.Length == 0 && _judge.WaitsAlone(suspect)
+            : ofOtherKeys.All(record => SuspectOf(record) is not null);
+        return lacksWitness && suspect.Waited >= _longestRetry ? Following(mayRepeatKeys: true) : ofOtherKeys;
 
         ConsumerRecord[] Following(bool mayRepeatKeys) =>
             lane.Partition.Following(lane, count, record => !NeedsOwnTurn(record, lane), mayRepeatKeys);

@@ -144,6 +144,38 @@ public sealed class KeyOrderTests : IDisposable
         Assert.False(_pending.HasDelayedKey);
     }
 
+    [Theory]
+    [InlineData(1, null)]
+    [InlineData(4, null)]
+    [InlineData(1, 6)]
+    public async Task EachKey_BeginsWithABadRecord_ItsLaterRecordsGiveTheProof(int concurrency, int? batchSize)
+    {
+        _handle = (record, _) => Text(record) is "a0" or "b0" ? throw new DatabaseError() : Task.CompletedTask;
+
+        Start("a0 b0 a1 b1 a2 b2", concurrency, batchSize);
+
+        await _time.FireUntilAsync(() => _pending.FirstUnfinished is null, lateBy: TimeSpan.FromMinutes(5));
+        Assert.Equal(["a0 to t.g.dlq", "b0 to t.g.dlq"], _moved.Select(it => it[..13]).Order(StringComparer.Ordinal));
+        Assert.Equal(["a1", "a2", "b1", "b2"], _handled.OrderBy(it => it[0]));
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(4)]
+    public async Task EachKey_HasATransientErrorForHours_NoLaterRecordIsTried(int concurrency)
+    {
+        _handle = (record, _) =>
+            Text(record) is "a0" or "b0" ? throw new DatabaseError(isTransient: true) : Task.CompletedTask;
+        Start("a0 b0 a1 b1", concurrency);
+        await UntilAsync(() => _state.WaitReason is not null && _calls >= Math.Min(concurrency, 2));
+        await _time.FireUntilAsync(() => _calls >= 6, lateBy: TimeSpan.Zero);
+
+        await _time.FireUntilAsync(() => _calls >= 16, lateBy: TimeSpan.FromHours(1));
+
+        Assert.Empty(_handled);
+        Assert.Empty(_moved);
+    }
+
     [Fact]
     public async Task WaitingKey_InABatchWorker_ItAndTheOthersStillGetBatches()
     {
@@ -340,5 +372,8 @@ public sealed class KeyOrderTests : IDisposable
         return Task.FromResult<RetryStage?>(null);
     }
 
-    private sealed class DatabaseError : DbException;
+    private sealed class DatabaseError(bool isTransient = false) : DbException
+    {
+        public override bool IsTransient => isTransient;
+    }
 }

@@ -42,6 +42,20 @@ internal sealed class SteppedTime : TimeProvider
         return passed;
     }
 
+    /// <summary>Fires each next timer, late by some time, until a condition holds.</summary>
+    public async Task FireUntilAsync(Func<bool> holds, TimeSpan lateBy)
+    {
+        for (int fired = 0; !holds(); fired++)
+        {
+            Assert.True(fired < 100, "the timers do not lead to the condition");
+            await Wait.UntilAsync(() => holds() || Earliest() is not null);
+            if (!holds())
+            {
+                await FireNextAsync(lateBy);
+            }
+        }
+    }
+
     private HeldTimer? Earliest()
     {
         lock (_lock)

@@ -16,26 +16,12 @@ internal sealed class CallGate(
 
     /// <summary>Takes a slot, which <see cref="Leave"/> returns.</summary>
     /// <param name="hasTurn">True for a call that an outage does not delay.</param>
-    public async ValueTask EnterAsync(TaskCompletionSource? ownPause, bool hasTurn, CancellationToken closed)
+    public ValueTask EnterAsync(TaskCompletionSource? ownPause, bool hasTurn, CancellationToken closed)
     {
-        while (true)
-        {
-            await _slots.WaitAsync(closed);
-            if (Volatile.Read(ref _pause) is { } pause && pause != ownPause)
-            {
-                _slots.Release();
-                await pause.Task.WaitAsync(closed);
-            }
-            else if (!hasTurn && judge.IsDown)
-            {
-                _slots.Release();
-                hasTurn = await WaitForTurnAsync(closed);
-            }
-            else
-            {
-                return;
-            }
-        }
+        Task slot = _slots.WaitAsync(closed);
+        return slot.IsCompletedSuccessfully && Volatile.Read(ref _pause) is null && !judge.IsDown
+            ? default
+            : new(WaitAsync(slot, ownPause, hasTurn, closed));
     }
 
     public void Leave() => _slots.Release();
@@ -62,6 +48,28 @@ internal sealed class CallGate(
     {
         _slots.Dispose();
         _turns.Dispose();
+    }
+
+    private async Task WaitAsync(Task slot, TaskCompletionSource? ownPause, bool hasTurn, CancellationToken closed)
+    {
+        for (; ; slot = _slots.WaitAsync(closed))
+        {
+            await slot;
+            if (Volatile.Read(ref _pause) is { } pause && pause != ownPause)
+            {
+                _slots.Release();
+                await pause.Task.WaitAsync(closed);
+            }
+            else if (!hasTurn && judge.IsDown)
+            {
+                _slots.Release();
+                hasTurn = await WaitForTurnAsync(closed);
+            }
+            else
+            {
+                return;
+            }
+        }
     }
 
     /// <summary>Waits for the caller's turn in an outage. If always the same record were tried, and that one were bad,

@@ -92,12 +92,17 @@ internal sealed class HandlerCalls : IDisposable
 
     /// <summary>Calls the handler for one record, and asks it for the action after an error.</summary>
     /// <returns>Null if the record is handled.</returns>
-    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    public async ValueTask<RecordFailure?> TryHandleAsync(
+    public ValueTask<RecordFailure?> TryHandleAsync(
+        ConsumerRecord[] alone, int attempt, bool followsFailure, KeyLane lane) =>
+        lane.Crashes.Of(alone[0].Offset) == 0 && _permits.TryTake(out CallPermits.Permit permit)
+            ? CallAsync(alone, attempt, followsFailure, lane, permit)
+            : WaitAndCallAsync(alone, attempt, followsFailure, lane);
+
+    // Most calls need no wait and no count, and are spared this state machine.
+    private async ValueTask<RecordFailure?> WaitAndCallAsync(
         ConsumerRecord[] alone, int attempt, bool followsFailure, KeyLane lane)
     {
-        ConsumerRecord record = lane.Stage.WithOriginalTime(alone[0]);
-        bool isSuspect = IsSuspectOfCrash(record, lane);
+        bool isSuspect = IsSuspectOfCrash(alone[0], lane);
         using CallPermits.Permit permit = await _permits.TakeAsync(isSuspect, lane.Closed);
         CountedCall? counted = CountedCallOf(alone, lane);
         try
@@ -107,6 +112,25 @@ internal sealed class HandlerCalls : IDisposable
                 await counted.BeginAsync(isSuspect, lane.Closed);
             }
 
+            return await CallAsync(alone, attempt, followsFailure, lane, toReturn: default);
+        }
+        finally
+        {
+            if (counted is not null)
+            {
+                await counted.EndAsync(isSuspect, lane.Closed);
+            }
+        }
+    }
+
+    /// <param name="toReturn">A permit that ends with the call.</param>
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    private async ValueTask<RecordFailure?> CallAsync(
+        ConsumerRecord[] alone, int attempt, bool followsFailure, KeyLane lane, CallPermits.Permit toReturn)
+    {
+        try
+        {
+            ConsumerRecord record = lane.Stage.WithOriginalTime(alone[0]);
             Begin(alone, lane);
             record.Call = _limit.Describe(attempt);
             using CallWatch.Entry watched = _watch.Begin(record);
@@ -125,10 +149,7 @@ internal sealed class HandlerCalls : IDisposable
         }
         finally
         {
-            if (counted is not null)
-            {
-                await counted.EndAsync(isSuspect, lane.Closed);
-            }
+            toReturn.Dispose();
         }
     }
 

@@ -12,9 +12,15 @@ internal sealed class CallPermits(RateLimiter? limiter, SoloGate gate, TimeSpan 
 
     /// <summary>Waits until a call may start. The caller disposes the result when the call has ended.</summary>
     public ValueTask<Permit> TakeAsync(bool isSuspect, CancellationToken cancellation) =>
-        limiter is null && !isSuspect && gate.TryEnter()
-            ? new(new Permit(Lease: null, Alone: null, gate))
-            : new(WaitAsync(isSuspect, cancellation));
+        !isSuspect && TryTake(out Permit permit) ? new(permit) : new(WaitAsync(isSuspect, cancellation));
+
+    /// <summary>Returns true if a call that is no suspect may start at once.</summary>
+    public bool TryTake(out Permit permit)
+    {
+        bool isTaken = limiter is null && gate.TryEnter();
+        permit = new(Lease: null, Alone: null, isTaken ? gate : null);
+        return isTaken;
+    }
 
     private async Task<Permit> WaitAsync(bool isSuspect, CancellationToken cancellation)
     {

@@ -153,6 +153,7 @@ public sealed class KeyOrderTests : IDisposable
         _handle = (record, _) => Text(record) is "a0" or "b0" ? throw new DatabaseError() : Task.CompletedTask;
 
         Start("a0 b0 a1 b1 a2 b2", concurrency, batchSize);
+        await UntilAsync(() => _time.TimerCount == Math.Min(concurrency, 2));
 
         await _time.FireUntilAsync(() => _pending.FirstUnfinished is null, lateBy: TimeSpan.FromMinutes(5));
         Assert.Equal(["a0 to t.g.dlq", "b0 to t.g.dlq"], _moved.Select(it => it[..13]).Order(StringComparer.Ordinal));
@@ -167,8 +168,7 @@ public sealed class KeyOrderTests : IDisposable
         _handle = (record, _) =>
             Text(record) is "a0" or "b0" ? throw new DatabaseError(isTransient: true) : Task.CompletedTask;
         Start("a0 b0 a1 b1", concurrency);
-        await UntilAsync(() => _state.WaitReason is not null && _calls >= Math.Min(concurrency, 2));
-        await _time.FireUntilAsync(() => _calls >= 6, lateBy: TimeSpan.Zero);
+        await UntilAsync(() => _time.TimerCount == Math.Min(concurrency, 2));
 
         await _time.FireUntilAsync(() => _calls >= 16, lateBy: TimeSpan.FromHours(1));
 

@@ -11,6 +11,17 @@ internal sealed class SteppedTime : TimeProvider
 
     public override long TimestampFrequency => 1000;
 
+    public int TimerCount
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return _timers.Count;
+            }
+        }
+    }
+
     public override long GetTimestamp() => Volatile.Read(ref _nowMs);
 
     public override DateTimeOffset GetUtcNow() => DateTimeOffset.UnixEpoch.AddMilliseconds(GetTimestamp());

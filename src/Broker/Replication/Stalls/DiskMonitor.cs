@@ -74,7 +74,10 @@ internal sealed class DiskMonitor : IDisposable
             {
                 WriteCheck writable = new(
                     _services.QuorumLeader(),
-                    [.. asked.Where(_table.IsTrusted).Select(one => (one.TopicId, one.TopicPartition.Partition))]);
+                    [.. asked.Where(_table.IsTrusted).Select(one => (one.TopicId, one.TopicPartition.Partition))])
+                {
+                    Slow = question.Slow,
+                };
                 _services.Spawn(() => answer.SetResult(writable));
             };
             if (_isDisposed)

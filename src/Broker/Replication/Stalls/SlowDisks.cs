@@ -114,7 +114,7 @@ internal sealed class SlowDisks(StallServices services, Strand strand, Withdrawa
     private void OnAnswer(Suspect suspect, int broker, WriteCheck? answer)
     {
         suspect.Asked.Remove(broker);
-        suspect.Faster[broker] = [.. answer?.Replicas ?? []];
+        suspect.Faster[broker] = answer is { Slow: not null } ? [.. answer.Replicas] : [];
         if (suspect.Faster[broker].Count > 0)
         {
             ConditionCause cause = new(

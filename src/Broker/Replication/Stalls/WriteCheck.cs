@@ -11,8 +11,8 @@ namespace KRaftSharp.Broker.Replication.Stalls;
 /// <param name="Replicas">The replicas in question; in an answer, those that can be written.</param>
 internal sealed record WriteCheck(LeaderAndEpoch Controller, IReadOnlyList<(Uuid TopicId, int Index)> Replicas)
 {
-    /// <summary>Set in a question of <see cref="SlowDisks"/>, which asks for the replicas on much faster disks.
-    /// </summary>
+    /// <summary>Set in a question of <see cref="SlowDisks"/>, which asks for the replicas on much faster disks. An
+    /// answer repeats it if its broker has compared the disks.</summary>
     public SlowFlush? Slow { get; init; }
 
     public static WriteCheck Of(WriteCheckData data) => new(

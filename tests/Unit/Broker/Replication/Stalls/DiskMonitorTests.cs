@@ -2,6 +2,7 @@ using KRaftSharp.Broker.Replication.Partitions;
 using KRaftSharp.Broker.Replication.Stalls;
 using KRaftSharp.Protocol;
 using KRaftSharp.Protocol.Messages;
+using KRaftSharp.Protocol.Scheduling;
 
 namespace KRaftSharp.Tests.Unit.Broker.Replication.Stalls;
 
@@ -75,6 +76,21 @@ public sealed class DiskMonitorTests : IDisposable
 
         Assert.Empty(Broker.Codes);
         Assert.Empty(_node.Handovers);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Disk_IsSlow_IsReportedOnlyIfAPeerHasComparedItsOwn(bool compares)
+    {
+        Broker.LogOptions = Broker.LogOptions with { FlushMessages = 1 };
+        Broker.Assign(leader: 1).Disk.Memory.OnFlush = _ => Broker.Time.DelayAsync(400);
+        _node.DoesPeerCompare = compares;
+
+        Broker.Produce();
+        _node.Advance(30_000);
+
+        Assert.Equal(compares, Broker.Codes.Contains("disk-slow"));
     }
 
     [Fact]

@@ -45,6 +45,9 @@ internal sealed class MonitoredBroker : IDisposable
     /// <summary>False if broker 2 answers that it can write nothing.</summary>
     public bool CanPeerWrite { get; set; } = true;
 
+    /// <summary>False if broker 2 takes a question about a slow disk for an ordinary one.</summary>
+    public bool DoesPeerCompare { get; set; }
+
     /// <summary>True if the work on other threads never ends, so that test writes hang.</summary>
     public bool DropsSpawned { get; set; }
 
@@ -83,7 +86,10 @@ internal sealed class MonitoredBroker : IDisposable
     public void Dispose() => Monitor.Dispose();
 
     private void Ask(int broker, WriteCheck question, Action<WriteCheck?> answered) =>
-        answered(new WriteCheck(PeerController, CanPeerWrite ? question.Replicas : []));
+        answered(new WriteCheck(PeerController, CanPeerWrite ? question.Replicas : [])
+        {
+            Slow = DoesPeerCompare ? question.Slow : null,
+        });
 
     private void Spawn(Action work)
     {

@@ -82,10 +82,10 @@ internal sealed class JobRunner(QueueWorkerOptions options, QueueServices servic
     {
         ConsumerRecord record = job.Record;
         Metrics.Count(WorkerMetrics.Abandoned, record);
-        string? topic = await Setup.FindTargetAsync(job, number: 1);
+        string topic = await Setup.FindTargetAsync(job, number: 1, job.Expired);
         OperationCanceledException reason = new("the worker has stopped before the job was finished");
         FailureNote note = new(reason, job.Attempt - 1, job.FailingSinceMs) { FailuresInPlace = job.FailuresInPlace };
-        if (topic is null || !await services.Copier.TryCopyAsync(record, topic, note, job.Expired))
+        if (!await services.Copier.TryCopyAsync(record, topic, note, job.Expired))
         {
             return AcknowledgeType.Release;
         }
@@ -111,8 +111,13 @@ internal sealed class JobRunner(QueueWorkerOptions options, QueueServices servic
         // A new job that cannot be set aside has had its calls alone here. After one more crash, the broker would give
         // it up itself, and drop it or its headers.
         int unproven = job.IsNew ? 0 : job.UnprovenCrashes;
-        return Setup.Group.Crashes.FindVerdict(job.Crashes, unproven) is { } verdict
-            && await TryGiveUpAsync(job, verdict);
+        if (Setup.Group.Crashes.FindVerdict(job.Crashes, unproven) is not { } verdict)
+        {
+            return false;
+        }
+
+        await GiveUpAsync(job, verdict);
+        return true;
     }
 
     /// <summary>Returns true if a suspect new job can run alone now. That spares it the wait for the group of the
@@ -127,8 +132,8 @@ internal sealed class JobRunner(QueueWorkerOptions options, QueueServices servic
     {
         InvalidOperationException reason = new("the job may have ended its process, and must run alone");
         FailureNote note = new(reason, Attempts: 0) { Crashes = job.Crashes };
-        return await Setup.FindTargetAsync(job, number: 1) is { } topic
-            && await services.Copier.TryCopyAsync(job.Record, topic, note, job.Expired);
+        string topic = await Setup.FindTargetAsync(job, number: 1, job.Closed);
+        return await services.Copier.TryCopyAsync(job.Record, topic, note, job.Expired);
     }
 
     /// <returns>Null if the job is handled.</returns>
@@ -194,18 +199,15 @@ internal sealed class JobRunner(QueueWorkerOptions options, QueueServices servic
             Metrics.RecordCall(watched, error);
             RecordErrorAction? chosen = await services.OnError(record, error, attempt, job.Aborted);
             chosen = chosen == RecordErrorAction.RetryInOrder ? RecordErrorAction.RetryLater : chosen;
-            return new(error, chosen ?? DefaultAction(job, error), IsChosen: chosen is not null);
+            return new(error, chosen ?? DefaultAction(error), IsChosen: chosen is not null);
         }
     }
 
-    // A handler's transient error can concern its job alone, as with a reply topic that does not exist. So it pauses
-    // only a worker that has no retry topics, and would otherwise lose the job.
-    private RecordErrorAction DefaultAction(Job job, Exception error) => error switch
-    {
-        RecordDeserializationException => Outages.ActionFor(error, isOfBatch: false),
-        _ when Setup.IsRefused(job) && Outages.Include(error) => RecordErrorAction.Pause,
-        _ => RecordErrorAction.WaitOrRetryLater,
-    };
+    // A handler's transient error does not pause the worker. It can concern its job alone, as with a reply topic that
+    // does not exist.
+    private static RecordErrorAction DefaultAction(Exception error) => error is RecordDeserializationException
+        ? Outages.ActionFor(error, isOfBatch: false)
+        : RecordErrorAction.WaitOrRetryLater;
 
     private void Report(Job job, Failure? failure)
     {
@@ -257,19 +259,15 @@ internal sealed class JobRunner(QueueWorkerOptions options, QueueServices servic
             return await RetryLaterAsync(job, failure, hasAttempts);
         }
 
-        return await TryGiveUpAsync(job, failure.Error)
-            ? AcknowledgeType.Accept
-            : await ApplyWithoutTopicsAsync(job, failure);
+        await GiveUpAsync(job, failure.Error);
+        return AcknowledgeType.Accept;
     }
 
     /// <inheritdoc cref="ApplyAsync"/>
     private async Task<AcknowledgeType?> RetryLaterAsync(Job job, Failure failure, bool hasAttempts)
     {
         int number = options.RetryTopicAfter(job.Attempt, hasAttempts);
-        if (await Setup.FindTargetAsync(job, number) is not { } topic)
-        {
-            return await ApplyWithoutTopicsAsync(job, failure);
-        }
+        string topic = await Setup.FindTargetAsync(job, number, job.Closed);
 
         // The topic that replaces a missing one can have no delay at all, and the job would then fail in a busy loop.
         if (topic != Setup.RetryTopicOf(job, number))
@@ -290,8 +288,9 @@ internal sealed class JobRunner(QueueWorkerOptions options, QueueServices servic
 
         // The job is too large for the retry topic, and stops its partition while it waits in its place. So it gets
         // only its attempts, unless the handler has asked to wait.
-        if (!hasAttempts && !failure.IsChosen && await TryGiveUpAsync(job, failure.Error))
+        if (!hasAttempts && !failure.IsChosen)
         {
+            await GiveUpAsync(job, failure.Error);
             return AcknowledgeType.Accept;
         }
 
@@ -300,48 +299,16 @@ internal sealed class JobRunner(QueueWorkerOptions options, QueueServices servic
         return null;
     }
 
-    /// <summary>Leaves the attempts and the dead letter to the broker, for a worker that may not copy jobs.</summary>
-    private async Task<AcknowledgeType?> ApplyWithoutTopicsAsync(Job job, Failure failure)
-    {
-        TopicPartition partition = job.Record.TopicPartition;
-        long offset = job.Record.Offset;
-        if (failure is { Action: RecordErrorAction.WaitOrRetryLater, IsChosen: true } && !IsOverdue(job))
-        {
-            await HoldAsync(job, failure, options.DelayInPlace(job.Failures) + RetryPause);
-            return null;
-        }
-
-        if (failure.Action == RecordErrorAction.DeadLetter || job.Attempt >= Setup.Group.Attempts)
-        {
-            Metrics.Count(WorkerMetrics.DeadLetter, job.Record);
-            QueueLogMessages.GivenUp(
-                Logger, partition, offset, job.Attempt,
-                "The broker drops it, unless the group has a dead letter topic that works", failure.Error);
-
-            // The worker may not know the group's real limit, so only the handler's word rejects a job.
-            return failure.Action == RecordErrorAction.DeadLetter ? AcknowledgeType.Reject : AcknowledgeType.Release;
-        }
-
-        TimeSpan delay = RetryAfterException.Extend(options.DelayInPlace(job.Attempt), failure.Error);
-        QueueLogMessages.JobFailed(Logger, partition, offset, job.Attempt, delay, failure.Error);
-        await Task.Delay(delay, services.Time, job.Closed);
-        Metrics.Count(WorkerMetrics.RetriedLater, job.Record);
-        return AcknowledgeType.Release;
-    }
-
     /// <summary>Returns the time at which <c>RetryFor</c> ends for a job that has failed.</summary>
     private long? RetryEndMs(Job job) => job.FailingSinceMs + (long)options.RetryTime.TotalMilliseconds;
 
     private bool IsOverdue(Job job) => services.Time.GetUtcNow().ToUnixTimeMilliseconds() >= RetryEndMs(job);
 
-    /// <summary>Makes the job a dead letter. Returns false if the worker has no topic for that.</summary>
-    private async Task<bool> TryGiveUpAsync(Job job, Exception error)
+    /// <summary>Makes the job a dead letter. The job waits in its place until the worker has a topic for that.
+    /// </summary>
+    private async Task GiveUpAsync(Job job, Exception error)
     {
-        if (await Setup.FindTargetAsync(job, number: null) is not { } topic)
-        {
-            return false;
-        }
-
+        string topic = await Setup.FindTargetAsync(job, number: null, job.Closed);
         ConsumerRecord record = job.Record;
         try
         {
@@ -350,13 +317,12 @@ internal sealed class JobRunner(QueueWorkerOptions options, QueueServices servic
         catch (KafkaException) when (topic != Setup.OwnDeadLetterTopicOf(job))
         {
             await Setup.AvoidAsync(topic, job);
-            return await TryGiveUpAsync(job, error);
+            await GiveUpAsync(job, error);
+            return;
         }
 
         Metrics.Count(WorkerMetrics.DeadLetter, record);
-        QueueLogMessages.GivenUp(
-            Logger, record.TopicPartition, record.Offset, job.Attempt, $"Its dead letter is in {topic}", error);
-        return true;
+        QueueLogMessages.GivenUp(Logger, record.TopicPartition, record.Offset, job.Attempt, topic, error);
     }
 
     /// <summary>Waits for a further call that uses up no attempt.</summary>

@@ -5,12 +5,7 @@ namespace KRaftSharp.Client.Hosting;
 /// an attempt of each job that the worker holds, so it acquires and starts late jobs one at a time.</remarks>
 internal sealed class LateJobs(QueueWorkerOptions options, TimeProvider time)
 {
-    private const int MaxReleased = 10_000;
-
     private readonly List<Job> _jobs = [];
-
-    // A worker without retry topics releases its failed jobs, so their deliveries are no sign of a crash.
-    private readonly HashSet<(TopicPartition, long)> _released = [];
     private (Job Job, long Began)? _running;
     private long _lateInRow;
 
@@ -24,8 +19,8 @@ internal sealed class LateJobs(QueueWorkerOptions options, TimeProvider time)
     /// <returns>False if the job may run beside others.</returns>
     public bool TryAdd(Job job, ShareGroupSettings group)
     {
-        // A crash makes only as many jobs late as ran beside it. Far more come from instances that release jobs.
-        bool isLate = group.Crashes.IsSuspect(job.Crashes) && !_released.Contains(PlaceOf(job));
+        // A crash makes only as many jobs late as ran beside it. Far more come from clients that release jobs.
+        bool isLate = group.Crashes.IsSuspect(job.Crashes);
         if (isLate)
         {
             _lateInRow++;
@@ -69,23 +64,11 @@ internal sealed class LateJobs(QueueWorkerOptions options, TimeProvider time)
         return job;
     }
 
-    public void OnEnded(Job job, bool isReleased)
+    public void OnEnded(Job job)
     {
         if (_running?.Job == job)
         {
             _running = null;
         }
-
-        if (isReleased)
-        {
-            _released.Add(PlaceOf(job));
-        }
-
-        if (_released.Count > MaxReleased)
-        {
-            _released.Clear();
-        }
     }
-
-    private static (TopicPartition, long) PlaceOf(Job job) => (job.Record.TopicPartition, job.Record.Offset);
 }

@@ -9,15 +9,10 @@ internal static partial class QueueLogMessages
     [LoggerMessage(30, LogLevel.Information, "Consuming {Topics} in share group {Group}")]
     public static partial void Subscribed(ILogger logger, IReadOnlyList<string> topics, string group);
 
-    [LoggerMessage(31, LogLevel.Warning, "The record at {Partition} offset {Offset} failed (attempt {Attempt}). It "
-        + "goes back to the broker in {Delay}")]
-    public static partial void JobFailed(
-        ILogger logger, TopicPartition partition, long offset, int attempt, TimeSpan delay, Exception error);
-
     [LoggerMessage(32, LogLevel.Error, "The record at {Partition} offset {Offset} is given up after attempt {Attempt}. "
-        + "{Fate}")]
+        + "Its dead letter is in {Topic}")]
     public static partial void GivenUp(
-        ILogger logger, TopicPartition partition, long offset, int attempt, string fate, Exception? error);
+        ILogger logger, TopicPartition partition, long offset, int attempt, string topic, Exception? error);
 
     [LoggerMessage(34, LogLevel.Warning, "The worker of share group {Group} makes no progress: {Reason}")]
     public static partial void Stalled(ILogger logger, string group, string reason);

@@ -66,7 +66,8 @@ internal sealed class QueuePump : IAsyncDisposable
         {
             int slots = _slots.ForNewJobs;
             bool isFull = _failed.Count >= MaxFailedJobs || _failedBytes >= MaxFailedBytes;
-            if (slots <= 0 || isFull || _failure is not null || _late.Any || State.Solo.IsClosed)
+            bool isBlocked = _late.Any || State.Solo.IsClosed || _services.Setup.IsRefused;
+            if (slots <= 0 || isFull || _failure is not null || isBlocked)
             {
                 return 0;
             }
@@ -230,7 +231,7 @@ internal sealed class QueuePump : IAsyncDisposable
                 _failedBytes += PendingLimit.SizeOf(job.Record);
             }
 
-            _late.OnEnded(job, isReleased: false);
+            _late.OnEnded(job);
             Advance();
         }
     }
@@ -262,7 +263,7 @@ internal sealed class QueuePump : IAsyncDisposable
                 _failedBytes -= PendingLimit.SizeOf(job.Record);
             }
 
-            _late.OnEnded(job, isReleased: result == AcknowledgeType.Release);
+            _late.OnEnded(job);
 
             // The acknowledgement makes room in the running poll, which must first get its new limit.
             Advance();

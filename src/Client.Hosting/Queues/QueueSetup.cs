@@ -16,6 +16,7 @@ internal sealed class QueueSetup(
     private readonly TaskCompletionSource _checked = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _ready = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private bool _mayReadSettings = true;
+    private volatile bool _isRefused;
     private volatile string? _refusingTopic;
     private volatile string? _topicProblem;
     private volatile string? _partitionProblem;
@@ -39,32 +40,23 @@ internal sealed class QueueSetup(
     /// <summary>The retry topics to read.</summary>
     public IReadOnlyList<string> Readable => _readable;
 
-    /// <summary>True if a check has found that the worker can use none of the retry topics for this job.</summary>
-    public bool IsRefused(Job job) => !job.IsFromRetryTopic
-        && _usable is { } usable && usable.Covers(SourceOf(job)) && !usable.CanRetry(SourceOf(job));
-
-    /// <summary>Waits until a check has looked for the job's topics, and returns the one to which it can be copied.
+    /// <summary>True if a check has found that the worker can use none of the retry topics of a source. It must then
+    /// acquire no job. It could keep a failed one only until its stop, and the broker drops a job after a few of those.
     /// </summary>
+    public bool IsRefused => _isRefused;
+
+    /// <summary>Waits until the worker has a topic to which it can copy a job, and returns it. A job from a retry topic
+    /// gets the topic that it needs at once, and its copy waits until that works.</summary>
     /// <param name="number">The number of the retry topic; null for the dead letter topic.</param>
-    /// <returns>Null if the job must be left to the broker. A job from a retry topic cannot be, so it gets the topic
-    /// that it needs, and its copy waits until that works.</returns>
-    public async Task<string?> FindTargetAsync(Job job, int? number)
+    public async Task<string> FindTargetAsync(Job job, int? number, CancellationToken cancellation)
     {
-        string source = SourceOf(job);
-        while (!job.IsFromRetryTopic && _usable?.Covers(source) != true)
+        string? topic;
+        while ((topic = FindTarget(job, number)) is null)
         {
-            await Task.Delay(Backoff, job.Expired);
+            await Task.Delay(Backoff, cancellation);
         }
 
-        UsableTopics usable = _usable!;
-        if (number is { } retry)
-        {
-            string? needed = job.IsFromRetryTopic ? RetryTopicOf(job, retry) : null;
-            return usable.NearestRetryTopic(source, retry) ?? needed;
-        }
-
-        string letters = usable.Wanted.Options.DeadLetterTopic ?? OwnDeadLetterTopicOf(job);
-        return job.IsFromRetryTopic || (usable.CanRetry(source) && usable.Names.Contains(letters)) ? letters : null;
+        return topic;
     }
 
     public string RetryTopicOf(Job job, int number) => RetryNames.RetryTopic(SourceOf(job), _group, number);
@@ -113,6 +105,23 @@ internal sealed class QueueSetup(
     // A record that someone else has written to a retry topic is a job of that topic's source.
     private string SourceOf(Job job) => Topics.Stages[job.Record.Topic].Source;
 
+    private string? FindTarget(Job job, int? number)
+    {
+        if (_usable is not { } usable)
+        {
+            return null;
+        }
+
+        if (number is { } retry)
+        {
+            string? needed = job.IsFromRetryTopic ? RetryTopicOf(job, retry) : null;
+            return usable.NearestRetryTopic(SourceOf(job), retry) ?? needed;
+        }
+
+        string letters = usable.Wanted.Options.DeadLetterTopic ?? OwnDeadLetterTopicOf(job);
+        return job.IsFromRetryTopic || usable.Names.Contains(letters) ? letters : null;
+    }
+
     private async Task CheckTopicsAsync(CancellationToken cancellation)
     {
         string? named = Group.DeadLetterTopic;
@@ -146,24 +155,25 @@ internal sealed class QueueSetup(
     private void Adopt(UsableTopics usable, KafkaException? cause)
     {
         _usable = usable;
+        _isRefused = !usable.CanRetryAll();
         string? problem = cause is null ? null : Describe(usable, cause.Message.TrimEnd('.'));
         _topicProblem = Report(_topicProblem, problem);
     }
 
     private string Describe(UsableTopics usable, string cause)
     {
-        if (usable.Wanted.Options.Topics.All(usable.CanRetry))
+        if (!_isRefused)
         {
             string[] missing = [.. UsableTopics.TargetsOf(usable.Wanted).Except(usable.Names)];
             string effect = missing.All(Topics.IsRetryTopic)
                 ? "and goes on with its other retry topics"
-                : "so the broker can drop a new job that should become a dead letter";
+                : "so a job that should become a dead letter waits, and holds back its partition";
             return $"cannot use {string.Join(", ", missing.Select(topic => $"'{topic}'"))}, {effect}: {cause}. "
                 + "Create each missing topic, and allow the worker to READ and WRITE it";
         }
 
         string prefixes = string.Join(", ", options.Topics.Select(topic => $"'{Topics.PrefixOf(topic)}'"));
-        return $"cannot use its retry topics, so the broker gives up a job after {Group.Attempts} attempts: "
+        return "cannot use its retry topics, so it takes no jobs, because the broker could drop one that fails: "
             + $"{cause}. It needs the ACLs CREATE, READ and WRITE on the topics with the prefix "
             + $"{prefixes}, and READ on the group '{Topics.Options.Consumer.GroupId}'";
     }

@@ -78,8 +78,8 @@ public sealed class QueueWorkerOptions
     internal TimeSpan DelayAfter(int attempt) =>
         new(Math.Min(AllDelays[RetryTopicAfter(attempt, hasAttempts: false) - 1].Ticks, TimeSpan.TicksPerDay));
 
-    /// <summary>Returns the delay after a failed attempt in a worker without retry topics. The defaults are shorter
-    /// there, because the job holds back its partition meanwhile.</summary>
+    /// <summary>Returns the delay after a failed attempt of a job that is too large for the retry topics. The
+    /// defaults are shorter, because the job holds back its partition meanwhile.</summary>
     internal TimeSpan DelayInPlace(int attempt)
     {
         var delays = RetryDelays is null ? DefaultDelaysInPlace : OwnDelays;

@@ -120,9 +120,8 @@ internal sealed class RetryTopicCheck(
 
         UsableTopics usable = new(wanted, targets.Where(IsUsable).ToHashSet());
 
-        // Without a retry topic or the dead letter topic, the broker can drop a job. So wait if the failure will pass.
-        bool keepsAllJobs = wanted.Options.Topics.All(usable.CanRetry)
-            && targets.All(topic => wanted.IsRetryTopic(topic) || IsUsable(topic));
+        // Without a retry topic or the dead letter topic, a job must wait. So check again if the failure will pass.
+        bool keepsAllJobs = usable.CanRetryAll() && targets.All(topic => wanted.IsRetryTopic(topic) || IsUsable(topic));
         if (failure is not null && !IsRefusal(failure) && !keepsAllJobs)
         {
             throw failure;

@@ -11,11 +11,8 @@ internal sealed record UsableTopics(RetryTopics Wanted, IReadOnlySet<string> Nam
     public static string[] TargetsOf(RetryTopics wanted) =>
         [.. wanted.InUse.Select(topic => wanted.Stages[topic].Next).Distinct()];
 
-    /// <summary>False for a source that did not exist at the check, unless the worker may use no topic anyway.
-    /// </summary>
-    public bool Covers(string source) => Names.Count == 0 || Wanted.Stages.ContainsKey(source);
-
-    public bool CanRetry(string source) => NearestRetryTopic(source, number: 1) is not null;
+    /// <summary>Returns true if each source has a retry topic that the worker can use.</summary>
+    public bool CanRetryAll() => Wanted.Options.Topics.All(source => NearestRetryTopic(source, number: 1) is not null);
 
     /// <summary>Returns the retry topic with this number. If that is missing, it returns the next later one, or else
     /// the last earlier one. It returns null if the worker can use none.</summary>

@@ -269,7 +269,7 @@ public sealed class QueueRetryTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task DeadLetterTopic_CannotBeCreated_RetriesWorkAndHealthWarnsOfALoss()
+    public async Task DeadLetterTopic_CannotBeCreated_RetriesWorkAndHealthNamesIt()
     {
         await _cluster.CreateTopicAsync("t.g.retry-1");
         await _cluster.CreateTopicAsync("t.g.retry-2");
@@ -278,9 +278,30 @@ public sealed class QueueRetryTests : IAsyncLifetime
 
         IHost host = await StartAsync();
 
-        await WorkerHost.UntilHealthAsync(host, HealthStatus.Degraded, "'t.g.dlq', so the broker can drop");
+        await WorkerHost.UntilHealthAsync(host, HealthStatus.Degraded, "'t.g.dlq', so a job that should become");
         await _cluster.Group("g").CaughtUpAsync();
         Assert.Single(await _cluster.ReadAllAsync("t.g.retry-1"));
+    }
+
+    [Fact]
+    public async Task DeadLetterTopic_IsRefused_TheDeadLetterOutlastsAStopAndIsWrittenLater()
+    {
+        await _cluster.CreateTopicAsync("t.g.retry-1");
+        await _cluster.CreateTopicAsync("t.g.retry-2");
+        _action = _ => RecordErrorAction.DeadLetter;
+        _handle = (_, _) => throw new FormatException();
+        await ProduceAsync("a");
+        using (_cluster.Faults.Fail(ApiKey.CreateTopics, ErrorCode.TopicAuthorizationFailed))
+        {
+            IHost host = await StartAsync("DrainTimeout=00:00:20");
+            await UntilCalledAsync("a", attempt: 1);
+            await host.StopAsync();
+        }
+
+        Assert.Single(await _cluster.ReadAllAsync("t.g.retry-1"));
+        await StartAsync();
+        await _cluster.Group("g").CaughtUpAsync();
+        Assert.Single(await _cluster.ReadAllAsync("t.g.dlq"));
     }
 
     [Fact]

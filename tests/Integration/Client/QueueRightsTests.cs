@@ -3,6 +3,7 @@ using KRaftSharp.Client.Admin;
 using KRaftSharp.Client.Consumer;
 using KRaftSharp.Client.Hosting;
 using KRaftSharp.Client.Sharing;
+using KRaftSharp.Protocol;
 using KRaftSharp.Testing;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
@@ -94,18 +95,25 @@ public sealed class QueueRightsTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Worker_HasNoAcls_ReleasesOrHoldsItsJobsAndMovesAHeldOneLater()
+    public async Task Worker_HasNoAcls_LeavesItsJobWithTheBrokerUntilItGetsThem()
     {
-        await _cluster.ProduceAsync("t", "", "WaitOrRetryLater");
-        await _cluster.ProduceAsync("t", "", "none");
+        await _cluster.ProduceAsync("t", "", "DeadLetter");
         await _host.StartAsync();
-        await Wait.UntilAsync(() => _calls.Contains("none#5") && _calls.Count(call => call[0] == 'W') > 1);
-        Assert.DoesNotContain("WaitOrRetryLater#2", _calls);
+        await WorkerHost.UntilHealthAsync(_host, HealthStatus.Degraded, "cannot use its retry topics");
+
+        // A worker that wants a job fetches it long before this many heartbeats.
+        const int Heartbeats = 40;
+        using IDisposable counted =
+            _cluster.Faults.Delay(ApiKey.ShareGroupHeartbeat, TimeSpan.FromMilliseconds(1), Heartbeats);
+        await Wait.UntilAsync(() => _cluster.Faults.InjectedCount >= Heartbeats);
+        Assert.Empty(_calls);
 
         await _cluster.Security.CreateAclsAsync(RetryAcls);
 
-        await Wait.UntilAsync(() => _calls.Contains("WaitOrRetryLater#6"));
-        Assert.Equal(["none#1", "none#2", "none#3", "none#4", "none#5"], _calls.Where(call => call[0] == 'n'));
+        await WorkerHost.UntilHealthAsync(_host, HealthStatus.Healthy);
+        await _cluster.Group("g").CaughtUpAsync();
+        Assert.Equal(["DeadLetter#1"], _calls);
+        Assert.Single(await _cluster.ReadAllAsync("t.g.dlq"));
     }
 
     private sealed class Failing(ConcurrentQueue<string> calls) : IKafkaHandler<string, string>

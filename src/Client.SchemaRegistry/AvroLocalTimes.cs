@@ -1,3 +1,4 @@
+using System.Collections;
 using Avro;
 using Avro.Generic;
 using Avro.Specific;
@@ -17,16 +18,22 @@ internal static class AvroLocalTimes
         [LocalTimestampMicrosecond.LogicalTypeName] = new TimestampMicrosecond(),
     };
 
-    public static DatumWriter<GenericRecord?> GenericWriter(Schema schema) =>
-        new GenericWriter<GenericRecord?>(new Generic(schema));
+    public static DatumWriter<GenericRecord?> GenericWriter(Schema schema) => AreIn(schema)
+        ? new GenericWriter<GenericRecord?>(new Generic(schema))
+        : new GenericDatumWriter<GenericRecord?>(schema);
 
-    public static DatumWriter<T> SpecificWriter<T>(Schema schema) => new SpecificWriter<T>(new Specific(schema));
+    public static DatumWriter<T> SpecificWriter<T>(Schema schema) =>
+        AreIn(schema) ? new SpecificWriter<T>(new Specific(schema)) : new SpecificDatumWriter<T>(schema);
 
     /// <summary>Returns the value of .NET for a stored value of any logical type.</summary>
     public static object ValueOf(object stored, LogicalType type, LogicalSchema schema) =>
         InstantByName.TryGetValue(type.Name, out LogicalType? instant)
             ? DateTime.SpecifyKind((DateTime)instant.ConvertToLogicalValue(stored, schema), DateTimeKind.Unspecified)
             : type.ConvertToLogicalValue(stored, schema);
+
+    // The writers that resolve their schema in advance are faster, but they have no hook for a logical value.
+    private static bool AreIn(Schema schema) =>
+        InstantByName.Keys.Any(name => schema.ToString().Contains(name, StringComparison.Ordinal));
 
     // Apache.Avro does not shift a time that is marked as UTC.
     private static object Unshifted(object value, LogicalSchema schema) =>
@@ -38,6 +45,12 @@ internal static class AvroLocalTimes
     {
         protected override void WriteLogical(LogicalSchema ls, object value, Encoder encoder) =>
             base.WriteLogical(ls, Unshifted(value, ls), encoder);
+
+        // The base class takes only a dictionary of objects, while the other writers take any dictionary.
+        protected override void WriteMap(MapSchema schema, object value, Encoder encoder) => base.WriteMap(
+            schema,
+            value is IDictionary map ? map.Keys.Cast<string>().ToDictionary(key => key, key => map[key]) : value,
+            encoder);
     }
 
     private sealed class Specific(Schema schema) : SpecificDefaultWriter(schema)

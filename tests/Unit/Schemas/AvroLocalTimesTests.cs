@@ -59,6 +59,33 @@ public sealed class AvroLocalTimesTests : IDisposable
         Assert.Equal("1970-01-01T12:00:00.0000000", $"{record["at"]:O}");
     }
 
+    [Theory]
+    [InlineData("local-timestamp-millis")]
+    [InlineData("timestamp-millis")]
+    public void Write_MapIsATypedDictionary_IsWritten(string type)
+    {
+        var schema = (RecordSchema)Schema.Parse($$"""
+            {"type":"record","name":"Visits","fields":[
+              {"name":"at","type":{"type":"map","values":{"type":"long","logicalType":"{{type}}"} } }]}
+            """);
+        GenericRecord record = new(schema);
+        record.Add("at", new Dictionary<string, DateTime> { ["a"] = DateTime.UnixEpoch.AddMilliseconds(3) });
+        using MemoryStream bytes = new();
+
+        AvroLocalTimes.GenericWriter(schema).Write(record, new BinaryEncoder(bytes));
+
+        Assert.Equal("0202610600", Convert.ToHexString(bytes.ToArray()));
+    }
+
+    [Fact]
+    public void Writer_SchemaHasNoLocalTime_IsTheFasterOne()
+    {
+        RecordSchema schema = SchemaOf("timestamp-millis");
+
+        Assert.IsType<GenericDatumWriter<GenericRecord?>>(AvroLocalTimes.GenericWriter(schema));
+        Assert.IsType<SpecificDatumWriter<Visit>>(AvroLocalTimes.SpecificWriter<Visit>(schema));
+    }
+
     private static RecordSchema SchemaOf(string type) => (RecordSchema)Schema.Parse($$$"""
         {"type":"record","name":"Visit","fields":[{"name":"at","type":{"type":"long","logicalType":"{{{type}}}"}}]}
         """);

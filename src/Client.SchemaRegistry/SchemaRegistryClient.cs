@@ -11,6 +11,7 @@ namespace KRaftSharp.Client.SchemaRegistry;
 public sealed class SchemaRegistryClient(SchemaRegistryOptions options) : IDisposable
 {
     internal const int MaxCached = 1000;
+    private const int UnknownSubject = 40401;
 
     private readonly RegistryConnection _connection = new(options);
     private readonly ConcurrentDictionary<string, JsonMap> _cache = new();
@@ -196,6 +197,11 @@ public sealed class SchemaRegistryClient(SchemaRegistryOptions options) : IDispo
             when (error.InnerException is HttpRequestException { StatusCode: HttpStatusCode.Forbidden })
         {
             // A producer may have only the permission to register.
+            return null;
+        }
+        catch (SchemaRegistryException error) when (error.ErrorCode == UnknownSubject)
+        {
+            // The subject is new, and the node that answers has not yet read it from its leader.
             return null;
         }
     }

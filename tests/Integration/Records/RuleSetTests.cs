@@ -79,10 +79,12 @@ public sealed class RuleSetTests(RecordsNode node)
             JsonTextSerdes.SerializerAsync(node.Registry, options, new(SchemaType.Avro, Schema));
     }
 
-    [Fact]
-    public async Task Serializer_UserMayOnlyRegister_IsCreated()
+    [Theory]
+    [InlineData(403, "")]
+    [InlineData(404, """{"error_code":40401,"message":"Subject not found."}""")]
+    public async Task Serializer_UserMayOnlyRegisterOrTheNodeLags_IsCreated(int status, string body)
     {
-        using HttpMock mock = new((request, _) => request.Method == "POST" ? (200, """{"id":7}""") : (403, ""));
+        using HttpMock mock = new((request, _) => request.Method == "POST" ? (200, """{"id":7}""") : (status, body));
         using SchemaRegistryClient registry = new(mock.Url);
 
         var serializer = await JsonTextSerdes.SerializerAsync(registry, new("cards"), new(SchemaType.Avro, Schema));

@@ -33,7 +33,9 @@ internal static class MistypedSettings
 
     // Kafka's sample file has log.retention.hours=168, and people add their own lines below it.
     private static bool Contradicts(NodeConfig config, string name, string setting) => NearSettings.Protects(setting)
-        && (config.UnknownValues.GetValueOrDefault(name) ?? config.Properties[name]) != config.Properties[setting];
+        && !config.Properties[setting].Equals(
+            config.UnknownValues.GetValueOrDefault(name) ?? config.Properties[name],
+            StringComparison.OrdinalIgnoreCase);
 
     // No table declares the keys of the object store. Without this one, segments are uploaded in the clear.
     private static string[] EncryptionNear(NodeConfig config, string name)

@@ -48,6 +48,7 @@ public sealed class MistypedSettingsTests
 
     [Theory]
     [InlineData("num.io.thread=16~num.io.threads=8")]
+    [InlineData("ssl.client.auth=required~ssl.client.authentication=REQUIRED")]
     [InlineData("log.retention.hour=1~log.retention.hours=1")]
     [InlineData("log.retention.days=1~log.retention.ms=1")]
     [InlineData("listener.name.my_ops.ssl.client.auth=required")]

@@ -28,9 +28,13 @@ public sealed class RegistryServerTests(RegistryFixture three)
         await Wait.UntilAsync(() => three.Cluster.Nodes.All(node => node.Node!.Image.Topics.TryGet("_schemas", out _)));
         int sent = 0;
 
+        // The recorded registry drops rule sets, and a node keeps them by default.
+        IEnumerable<string> requests =
+            RecordedCase.Lines("requests").Where(line => !line.Contains("ruleSet", StringComparison.Ordinal));
+
         // Lookups by id stay on the last node, because another may serve them from a state that is 100 ms old.
         await RecordedCase.RunAllAsync(
-            [.. RecordedCase.Lines("requests"), .. RecordedCase.Lines("pairs").Where((_, i) => i % 10 == 0)], "r",
+            [.. requests, .. RecordedCase.Lines("pairs").Where((_, i) => i % 10 == 0)], "r",
             request => SendAsync(Urls[(request.Target.Contains("ids/") ? sent : ++sent) % 3], request));
     }
 

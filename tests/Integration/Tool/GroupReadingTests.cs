@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Text;
 using KRaftSharp.Cli.Output;
 
@@ -42,6 +43,73 @@ public sealed class GroupReadingTests(ToolCluster cluster)
         Assert.Equal(rest, (await cluster.RunAsync("consume", name, "-g", name, "--from-beginning", "-e")).Output);
     }
 
+    [Theory]
+    [InlineData("--group", false, "1\n")]
+    [InlineData("--group", true, "2\n")]
+    [InlineData("--share-group", false, "1\n")]
+    [InlineData("--share-group", true, "2\n")]
+    public async Task Consume_ReaderPausesLongerThanTheTimeout_CommitsOnlyIfItReadsOn(
+        string option, bool readsOn, string next)
+    {
+        string name = $"pager{option}-{readsOn}";
+        await cluster.CreateTopicAsync(name, partitions: 1, "a:1", "b:2");
+        string[] start = option == "--group" ? ["--from-beginning"] : [];
+        string[] read = ["consume", name, option, name, "-n=1", .. start];
+        Stopwatch paused = new();
+
+        await IntoPipeAsync(
+            read, written => readsOn && IsOver(written) ? 0 : 2, written => !readsOn && IsOver(written));
+
+        Assert.Equal(next, (await cluster.RunAsync(read).WaitAsync(TimeSpan.FromMinutes(2))).Output);
+
+        bool IsOver(long written)
+        {
+            if (written > 0)
+            {
+                paused.Start();
+            }
+
+            return paused.Elapsed > TimeSpan.FromSeconds(4);
+        }
+    }
+
+    [Theory]
+    [InlineData(0, "2\n")]
+    [InlineData(2, "1\n2\n")]
+    public async Task Consume_Interrupted_CommitsOnlyIfThePipeIsEmpty(int unread, string rest)
+    {
+        string name = $"interrupted-{unread}";
+        await cluster.CreateTopicAsync(name, partitions: 1, "a:1");
+        string[] read = ["consume", name, "-g", name, "--from-beginning"];
+        using CancellationTokenSource interrupt = new();
+
+        await IntoPipeAsync(read, Interrupt, _ => false, cancellation: interrupt.Token);
+
+        await ToolCluster.RunLineAsync($"produce {name}", cluster.Bootstrap, "2");
+        Assert.Equal(rest, (await cluster.RunAsync([.. read, "-e"])).Output);
+
+        int Interrupt(long written)
+        {
+            interrupt.CancelAfter(written > 0 ? 0 : Timeout.Infinite);
+            return written > 0 ? unread : 0;
+        }
+    }
+
+    [Fact]
+    public async Task Consume_ReaderNeverReads_FailsAndCommitsNothing()
+    {
+        await cluster.CreateTopicAsync("unread", partitions: 1, "a:1");
+        string[] read = ["consume", "unread", "-g", "unread", "--from-beginning", "-e"];
+        string file = Path.GetTempFileName();
+        await File.WriteAllTextAsync(file, "max.poll.interval.ms=4000");
+
+        string error = await IntoPipeAsync([.. read, "--command-config", file], _ => 2, _ => false, code: 1);
+        File.Delete(file);
+
+        Assert.Contains("has stopped reading", error);
+        Assert.Equal("1\n", (await cluster.RunAsync(read)).Output);
+    }
+
     [Fact]
     public async Task ConsumeShared_ReaderEndsEarly_AcceptsNothing()
     {
@@ -84,7 +152,13 @@ public sealed class GroupReadingTests(ToolCluster cluster)
     }
 
     /// <summary>Runs a command whose reader can end as soon as it has got some bytes, and returns the errors.</summary>
-    private async Task<string> IntoPipeAsync(string[] arguments, int unread, bool readerEnds)
+    private Task<string> IntoPipeAsync(string[] arguments, int unread, bool readerEnds) =>
+        IntoPipeAsync(arguments, _ => unread, written => readerEnds && written > 0);
+
+    /// <summary>The two functions get the number of written bytes.</summary>
+    private async Task<string> IntoPipeAsync(
+        string[] arguments, Func<long, int> unread, Func<long, bool> hasEnded, int code = 0,
+        CancellationToken cancellation = default)
     {
         using MemoryStream output = new();
         StringBuilder text = new();
@@ -93,11 +167,11 @@ public sealed class GroupReadingTests(ToolCluster cluster)
         {
             OutputStream = output,
             Error = TextWriter.Synchronized(error),
-            IsOutputClosed = () => readerEnds && output.Length > 0,
-            CountUnreadOutput = () => unread,
+            IsOutputClosed = () => hasEnded(output.Length),
+            CountUnreadOutput = () => unread(output.Length),
         };
-        Assert.Equal(
-            0, await Cli.Usage.RunAsync(Cli.Tool.CreateRoot(), [.. arguments, "-b", cluster.Bootstrap], configuration));
+        Assert.Equal(code, await Cli.Tool.CreateRoot().Parse([.. arguments, "-b", cluster.Bootstrap])
+            .InvokeAsync(configuration, cancellation));
         return text.ToString();
     }
 }

@@ -36,19 +36,52 @@ internal sealed class PartitionReading(
             await ReadAsync(admin, timeout, cancellation);
             if (commits && printer.WrittenBytes > 0)
             {
-                await OutputReader.ConfirmAsync(context, mustStay: _left > 0, cancellation);
+                await OutputReader.ConfirmAsync(
+                    context, mustStay: _left > 0, consumer.Options.MaxPollInterval,
+                    () => StayInGroupAsync(cancellation), cancellation);
             }
         }
         catch (OutputClosedException) when (commits)
         {
-            foreach ((TopicPartition partition, long offset) in
-                _recent.Starts.IntersectBy(consumer.Assigned, start => start.Key))
-            {
-                consumer.Seek(partition, offset);
-            }
-
+            Rewind();
             OutputReader.WarnOfEarlyEnd(context);
         }
+        catch (ToolException) when (commits)
+        {
+            Rewind();
+            throw;
+        }
+        catch (OperationCanceledException) when (commits)
+        {
+            if (!await OutputReader.HasTakenAllAsync(context))
+            {
+                Rewind();
+            }
+
+            throw;
+        }
+    }
+
+    /// <summary>Returns to the records that may still be in the pipe. Closing the consumer commits that.</summary>
+    private void Rewind()
+    {
+        foreach ((TopicPartition partition, long offset) in
+            _recent.Starts.IntersectBy(consumer.Assigned, start => start.Key))
+        {
+            consumer.Seek(partition, offset);
+        }
+    }
+
+    /// <summary>Polls without taking a record.</summary>
+    private async Task StayInGroupAsync(CancellationToken cancellation)
+    {
+        using FetchedRecords fetched = await consumer.PollAsync(TimeSpan.Zero, cancellation);
+        foreach (PartitionRecords records in fetched.Partitions)
+        {
+            StopAt(records.Partition, records.FirstOffset);
+        }
+
+        consumer.Loop.Finish();
     }
 
     private async Task ReadAsync(KafkaAdmin admin, TimeSpan timeout, CancellationToken cancellation)

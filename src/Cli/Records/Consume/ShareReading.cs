@@ -48,7 +48,7 @@ internal static class ShareReading
         consumer.Subscribe(topics);
         try
         {
-            await PrintAsync(context, consumer, maxRecords, printer, cancellation);
+            await PrintAsync(context, consumer, maxRecords, options.MaxPollInterval, printer, cancellation);
         }
         catch (OutputClosedException)
         {
@@ -86,8 +86,18 @@ internal static class ShareReading
         }
     }
 
+    private static Task RenewAsync(KafkaShareConsumer consumer, IReadOnlyList<ConsumerRecord> records)
+    {
+        foreach (ConsumerRecord record in records)
+        {
+            consumer.Acknowledge(record, AcknowledgeType.Renew);
+        }
+
+        return consumer.CommitAsync(CancellationToken.None);
+    }
+
     private static async Task PrintAsync(
-        ToolContext context, KafkaShareConsumer consumer, long left, RecordPrinter printer,
+        ToolContext context, KafkaShareConsumer consumer, long left, TimeSpan patience, RecordPrinter printer,
         CancellationToken cancellation)
     {
         WaitWarnings waits = new(context);
@@ -112,7 +122,9 @@ internal static class ShareReading
 
             // An accepted record cannot be taken back. A reader such as head gets the time to end only after the first
             // records, because that wait would slow down every later poll.
-            await OutputReader.ConfirmAsync(context, mustStay: isFirstPrint && left > 0, CancellationToken.None);
+            await OutputReader.ConfirmAsync(
+                context, mustStay: isFirstPrint && left > 0, patience, () => RenewAsync(consumer, records),
+                cancellation);
             for (int i = 0; i < records.Count; i++)
             {
                 consumer.Acknowledge(records[i], results[i]);

@@ -171,7 +171,7 @@ public sealed class GroupReadingTests(ToolCluster cluster)
             CountUnreadOutput = () => unread(output.Length),
         };
         Assert.Equal(code, await Cli.Tool.CreateRoot().Parse([.. arguments, "-b", cluster.Bootstrap])
-            .InvokeAsync(configuration, cancellation));
+            .InvokeAsync(configuration, cancellation).WaitAsync(TimeSpan.FromMinutes(2), CancellationToken.None));
         return text.ToString();
     }
 }

@@ -19,6 +19,7 @@ public sealed class ToolCluster : IAsyncLifetime
             ("transaction.state.log.num.partitions", "2"), ("transaction.state.log.replication.factor", "1"),
             ("transaction.state.log.min.isr", "1"), ("share.coordinator.state.topic.replication.factor", "1"),
             ("share.coordinator.state.topic.min.isr", "1"), ("group.initial.rebalance.delay.ms", "0"),
+            ("share.coordinator.state.topic.num.partitions", "2"),
             ("group.share.heartbeat.interval.ms", "200"), ("group.share.min.heartbeat.interval.ms", "200"),
         ];
         _first = await TestServer.StartAsync(options);

@@ -105,7 +105,7 @@ internal static class ShareReading
         {
             IReadOnlyList<ConsumerRecord> records = await consumer.PollAsync(PollTime, cancellation);
             await waits.UpdateAsync(consumer.WaitReason);
-            bool isFirstPrint = printer.WrittenBytes == 0 && records.Count > 0;
+            bool isFirstPrint = printer.WrittenBytes == 0;
             AcknowledgeType[] results = new AcknowledgeType[records.Count];
             for (int i = 0; i < records.Count; i++)
             {
@@ -119,6 +119,10 @@ internal static class ShareReading
             }
 
             printer.Flush();
+            if (records.Count == 0)
+            {
+                continue; // any bytes in the pipe are those of another writer
+            }
 
             // An accepted record cannot be taken back. A reader such as head gets the time to end only after the first
             // records, because that wait would slow down every later poll.

@@ -145,6 +145,11 @@ internal sealed class AvroEncoder(WorkLimit limit, bool checksUnits)
                 : $"{value.Describe()} is neither a number nor a valid text of the form {time.Example}";
         }
 
+        if (checksUnits && time.Excess(number) is { } excess)
+        {
+            return $"{value.Describe()} {excess}";
+        }
+
         WriteZigZag(_output, number);
         return null;
     }

@@ -88,6 +88,11 @@ internal sealed partial record AvroTime(bool HasDate, bool HasTime, bool HasZone
         return null;
     }
 
+    /// <summary>Returns a clause if its zone has moved a time out of the years that .NET and Python can read.</summary>
+    public string? Excess(long number) => number < Min || number > Max
+        ? "is outside the years 1 to 9999 in UTC, so many consumers could not read it; write it with the zone Z"
+        : null;
+
     /// <summary>True if the text has more digits after the seconds than this type holds.</summary>
     public bool IsTooPrecise(string text) =>
         HasTime && Iso().Match(text).Groups["fraction"].Value.TrimEnd('0').Length > Digits;

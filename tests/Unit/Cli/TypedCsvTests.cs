@@ -89,6 +89,8 @@ public sealed class TypedCsvTests
     [InlineData(Micros, "1769850000000000000", false, "looks like Unix nanoseconds")]
     [InlineData(Millis, "20260131103000", false, "is not of the form")]
     [InlineData(Micros, "20260131103000123", false, "is not of the form")]
+    [InlineData(Millis, "9999-12-31T23:59-05:00", false, "outside the years")]
+    [InlineData(Millis, "0001-01-01T00:00", true, "outside the years")]
     [InlineData(Size, "huge", false, "is not one of SMALL, LARGE")]
     [InlineData("{'type':'string','logicalType':'uuid'}", "7", false, "is not a UUID")]
     [InlineData("{'type':'array','items':'int'}", "[1],[2]", false, "in JSON")]
@@ -177,6 +179,12 @@ public sealed class TypedCsvTests
         "field v: 1769850000 looks like Unix seconds",
         Assert.Throws<FormatException>(() => new ValueSchema(Avro($"['null',{Millis}]"), 1, null)
             .Encode("""{"id":1,"v":1769850000}"""u8.ToArray())).Message);
+
+    [Fact]
+    public void Json_WithATimeThatIsInTheYear10000_IsRefused() => Assert.Contains(
+        "outside the years",
+        Assert.Throws<FormatException>(() => new ValueSchema(Avro(Millis), 1, null)
+            .Encode("""{"id":1,"v":"9999-12-31T23:59-05:00"}"""u8.ToArray())).Message);
 
     [Fact]
     public void Rows_Damaged_AreLoadedOrRefused()

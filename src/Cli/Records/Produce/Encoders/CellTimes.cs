@@ -34,6 +34,12 @@ internal sealed partial class CellTimes(JsonOutput json, CsvLayout layout)
             return Explain(time, iso);
         }
 
+        bool staysText = type.Kind == CellKind.TimeText && Rfc3339().IsMatch(iso);
+        if (unixTime is null && !staysText && time.Excess(value) is { } excess)
+        {
+            return excess;
+        }
+
         switch (type.Kind)
         {
             case CellKind.Time when type.Branch is { } branch:
@@ -49,7 +55,7 @@ internal sealed partial class CellTimes(JsonOutput json, CsvLayout layout)
                 WriteDateMessage(DateTime.UnixEpoch.AddDays(value));
                 break;
             default:
-                json.String(Rfc3339().IsMatch(iso) ? iso : time.ToText(value)?.Replace(".000000Z", "Z") ?? iso);
+                json.String(staysText ? iso : time.ToText(value)!.Replace(".000000Z", "Z"));
                 break;
         }
 

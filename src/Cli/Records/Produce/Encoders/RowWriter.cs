@@ -1,4 +1,5 @@
 using System.Text;
+using System.Text.RegularExpressions;
 using KRaftSharp.Cli.Input;
 using KRaftSharp.Cli.Records.Produce.Options;
 using KRaftSharp.Schemas.Tables;
@@ -14,12 +15,14 @@ internal sealed record TableColumn(int Index, string Name)
 
     /// <summary>True for the column of the key, which the value's schema need not have.</summary>
     public bool IsKey { get; init; }
+
+    public string Place => $"column {Index + 1} ({TextFile.Excerpt(Name)})";
 }
 
 /// <summary>Writes the rows of a table as JSON objects, with the types of a schema.</summary>
 /// <remarks>Without a schema every cell stays a string, because the file does not say whether 007 or 1.200 is a number.
 /// </remarks>
-internal sealed class RowWriter
+internal sealed partial class RowWriter
 {
     private readonly JsonOutput _json = new();
     private readonly CellWriter _cells;
@@ -46,6 +49,26 @@ internal sealed class RowWriter
         WriteRecord(_root, row);
         return _json.Written;
     }
+
+    /// <summary>Adds the column to an error of the schema's encoder, which begins with the path of a field.</summary>
+    public string AddColumn(string error)
+    {
+        Field? field = _root;
+        foreach (string name in FieldPath().Match(error).Groups["name"].Captures.Select(capture => capture.Value))
+        {
+            field = field?.Children.GetValueOrDefault(name);
+            if (field?.Column is { } column)
+            {
+                return $"{column.Place}: {error}";
+            }
+        }
+
+        return error;
+    }
+
+    // Avro gives a path as "field a: field b:", and Protobuf as "field a.b:".
+    [GeneratedRegex(@"\Afield (?<name>\w+)(?:(?:\.|: field )(?<name>\w+))*:")]
+    private static partial Regex FieldPath();
 
     private static void Bind(Field record, string path, TableColumn column)
     {
@@ -120,7 +143,7 @@ internal sealed class RowWriter
             }
             else if (_cells.Write(field.Type, row[column.Index]) is { } error)
             {
-                throw new FormatException($"column {column.Index + 1} ({TextFile.Excerpt(column.Name)}): {error}");
+                throw new FormatException($"{column.Place}: {error}");
             }
         }
 

@@ -49,7 +49,7 @@ internal sealed class CsvRecords(CsvText text, ReadingPass pass) : IRecordReader
         }
     }
 
-    public string Describe(string error) => $"line {Line}: {error}";
+    public string Describe(string error) => $"line {Line}: {_values?.AddColumn(error) ?? error}";
 
     public void Dispose() => text.Dispose();
 

@@ -18,12 +18,19 @@ internal sealed class NewestRecords
     private readonly List<PartForm> _values = [];
     private readonly List<uint[]> _keyHashes = [];
     private long _bytes;
+    private int _objects;
 
     /// <summary>Sends one fetch from the start offset, and adds the records before the end offset.</summary>
     public delegate Task Fetch(NewestRecords newest, int partition, long start, long end);
 
     /// <summary>The partition that the records are from.</summary>
     public int Partition { get; private set; }
+
+    /// <summary>True if a partition was left out, because it was unavailable or too slow.</summary>
+    public bool IsPartial { get; set; }
+
+    /// <summary>True if there are values, and each begins as a JSON object does.</summary>
+    public bool HasOnlyObjects => _objects > 0 && _objects == _values.Count;
 
     /// <summary>For each different key, its hashes in the order of <see cref="KeyHash.All"/>.</summary>
     public IReadOnlyList<uint[]> KeyHashes => _keyHashes;
@@ -51,6 +58,9 @@ internal sealed class NewestRecords
 
     public IReadOnlyList<PartForm> FormsOf(bool isKey) => isKey ? _keys : _values;
 
+    /// <summary>True if no key or value was read, although the topic may have some.</summary>
+    public bool Misses(bool isKey) => IsPartial && FormsOf(isKey).Count == 0;
+
     public void Add(in RecordView record)
     {
         _bytes += record.SizeInBytes;
@@ -63,6 +73,7 @@ internal sealed class NewestRecords
         if (TopicForm.FormOf(record.Value, SchemaIdHeader.Of(record, isKey: false)) is { } value)
         {
             _values.Add(value);
+            _objects += record.Value is [(byte)'{', ..] ? 1 : 0;
         }
     }
 

@@ -39,7 +39,7 @@ internal static class KeyCommand
                 : Encoding.UTF8.GetBytes(context.Required(key));
             TopicView topic = (await TopicLookup.FindAsync(admin, [context.Required(name)], cancellation))[0];
             using RemoteSchemas schemas = new(context, registry, cancellation);
-            RemoteForms forms = new(context, admin, topic, schemas, cancellation);
+            RemoteForms forms = new(context, admin, topic, schemas, context.DetailTimeout, cancellation);
             NewestRecords newest = await forms.Newest;
             TopicForm form = context.IsGiven(format)
                 ? await forms.DecideAsync(isKey: true, newest, subject: null)

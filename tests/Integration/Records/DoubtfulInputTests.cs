@@ -54,6 +54,8 @@ public sealed class DoubtfulInputTests(RecordsNode node) : IDisposable
     [InlineData(null, "\na\n\n\nb\n\n\n", "|a|||b")]
     [InlineData(null, "\n", "")]
     [InlineData(null, "null", "null")]
+    [InlineData(null, "[{'id':1},{'id':2}]", "[{'id':1},{'id':2}]")]
+    [InlineData(null, "{'topic':'t','partition':0,'offset':7}", "{'topic':'t','partition':0,'offset':7}")]
     [InlineData(null, "{'topic':'t','value':1}", "{'topic':'t','value':1}")]
     [InlineData(null, "{'id':1}\n  at Main()\n[INFO] up", "{'id':1}|  at Main()|[INFO] up")]
     [InlineData(null, "a,b\n\nc,d", "a,b||c,d")]
@@ -67,6 +69,30 @@ public sealed class DoubtfulInputTests(RecordsNode node) : IDisposable
         await ProduceAsync(name is null ? "" : $" --file {await WriteAsync(name, text)}", text);
 
         Assert.Equal(expected.Replace('\'', '"').Split('|'), await ValuesAsync());
+    }
+
+    [Fact]
+    public async Task Array_InOneLine_IsRefusedOnlyAmongObjects()
+    {
+        const string Items = """[{"id":2},{"id":3}]""";
+        await ProduceAsync("", """{"id":1}""");
+
+        await RefuseAsync("", Items, "jq -c '.[]'");
+        await ProduceAsync(" -f string", Items);
+        await ProduceAsync("", Items);
+
+        Assert.Equal(3, (await ValuesAsync()).Length);
+    }
+
+    [Theory]
+    [InlineData(SchemaType.Avro, Avro, "")]
+    [InlineData(SchemaType.Protobuf, Proto, " --message Order")]
+    public async Task Table_WithANumberOutOfRange_NamesItsColumn(SchemaType type, string schema, string options)
+    {
+        await node.DoAsync($"topics create {_topic}");
+        await node.RegisterAsync($"{_topic}-value", type, schema);
+
+        await RefuseAsync($" -f csv --key-field k{options}", "k,ID\na,3000000000", "line 2: column 2 (ID): ");
     }
 
     [Fact]

@@ -45,14 +45,13 @@ public sealed class SilentLeaderTests
         ToolRun unknown = await RunAsync("partitions for-key empty a");
         ToolRun chosen = await RunAsync("partitions for-key empty a --key-format string");
         ToolRun produced = await RunAsync($"{produce} --acks 1 --format string", "text");
-        ToolRun unread = await RunAsync($"produce empty -p {emptyOnLive} --acks 1", "text");
+        ToolRun unread = await RunAsync($"produce empty -p {emptyOnLive} --acks 1 --format string", "text");
 
         silent.Resume();
-        Assert.Contains("may not have been compared", unread.Error);
         Assert.Contains("the newest key of topic 'numbers' is binary", asked.Error);
         Assert.Contains("the newest value of topic 'numbers' is binary", produced.Error);
         Assert.Contains("could not be read", unknown.Error);
-        Assert.All([whole, asked, chosen], run => Assert.DoesNotContain("could not be read", run.Error));
+        Assert.All([whole, asked, chosen, unread], run => Assert.DoesNotContain("could not be read", run.Error));
 
         Task<ToolRun> RunAsync(string command, string input = "") => DoAsync(live.Address, command, input);
     }

@@ -16,6 +16,7 @@ internal sealed class TopicForms(AdminServices services)
 {
     private const int MaxKeptTopics = 1000;
     private static readonly TimeSpan ReadTimeout = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(15);
 
     // A program may send one request for each record, and must not pay for a read each time.
     private static readonly TimeSpan KeepTime = TimeSpan.FromSeconds(10);
@@ -57,15 +58,19 @@ internal sealed class TopicForms(AdminServices services)
             }
 
             object owner = call.Budget.Key.Owner;
-            Task<NewestRecords> records = Task.Run(() => TryReadAsync(topic, owner));
+            Task<NewestRecords> records = Task.Run(() => TryReadAsync(topic, owner, ReadTimeout));
             _kept[topic.Id] = (services.Time.GetTimestamp(), records);
             return records;
         }
     }
 
-    private async Task<NewestRecords> TryReadAsync(TopicImage topic, object owner)
+    /// <summary>Reads again, and waits longer, for a caller whose quick look has missed what it needs.</summary>
+    public Task<NewestRecords> ReadPatientlyAsync(AdminCall call, TopicImage topic) =>
+        TryReadAsync(topic, call.Budget.Key.Owner, Patience);
+
+    private async Task<NewestRecords> TryReadAsync(TopicImage topic, object owner, TimeSpan timeout)
     {
-        using CancellationTokenSource deadline = new(ReadTimeout, services.Time);
+        using CancellationTokenSource deadline = new(timeout, services.Time);
         using RequestBudget budget = new(services.Budget, new(owner, "forms of the newest records"), deadline.Token);
         using IDisposable asNode = AdminCaller.AsNode();
         try
@@ -74,7 +79,7 @@ internal sealed class TopicForms(AdminServices services)
         }
         catch (Exception error) when (error is OperationCanceledException or AdminHttpException or BudgetException)
         {
-            return new();
+            return new() { IsPartial = true };
         }
     }
 
@@ -84,7 +89,9 @@ internal sealed class TopicForms(AdminServices services)
             [.. topic.Partitions.Where(one => one.Value.HasLeader).Select(one => (topic.Name, one.Key))]);
         var logs = ranges.Select(
             one => new LogRange(one.Key.Item2, one.Value.Start ?? long.MaxValue, one.Value.End ?? 0));
-        return await NewestRecords.ReadAsync(logs, FetchAsync);
+        NewestRecords found = await NewestRecords.ReadAsync(logs, FetchAsync);
+        found.IsPartial = ranges.Values.Count(range => range is (not null, not null)) < topic.Partitions.Count;
+        return found;
 
         Task FetchAsync(NewestRecords newest, int partition, long start, long end)
         {

@@ -14,6 +14,8 @@ namespace KRaftSharp.Server.Admin.V3;
 /// does.</remarks>
 internal sealed class RecordReview(AdminServices services, AdminCall call, TopicImage topic, DataEncoder data)
 {
+    private NewestRecords? _reread;
+
     public static AdminQuery Conform { get; } = new("conform", "boolean",
         "Hash a key as the topic's newest keys are hashed, and reject a record in another form than theirs with 409.");
 
@@ -25,10 +27,17 @@ internal sealed class RecordReview(AdminServices services, AdminCall call, Topic
     {
         bool isCompacted = services.Effective.LogOptionsOf(services.Image.Configs, topic.Name).IsCompacted;
         int count = topic.Partitions.Count;
-        KeyPlacement? placement = partition is null && key is not null
-            ? KeyPlacement.Of(topic.Name, count, isCompacted, await services.Forms.NewestAsync(call, topic, false))
-            : null;
-        if (!call.Flag(Conform.Name))
+        bool conforms = call.Flag(Conform.Name);
+        NewestRecords newest = _reread ?? await services.Forms.NewestAsync(call, topic, isFresh: false);
+        if (conforms && _reread is null && IsMissed())
+        {
+            _reread = await services.Forms.ReadPatientlyAsync(call, topic);
+            newest = _reread;
+        }
+
+        KeyPlacement? placement =
+            partition is null && key is not null ? KeyPlacement.Of(topic.Name, count, isCompacted, newest) : null;
+        if (!conforms)
         {
             return (partition, placement?.Doubt is { } doubt
                 ? data.Warn($"The key may be in another partition already: {doubt}. Give conform=true or partition_id.")
@@ -37,7 +46,11 @@ internal sealed class RecordReview(AdminServices services, AdminCall call, Topic
 
         string?[] harms =
         [
-            await ContradictionAsync(isKey: true, key, headers), await ContradictionAsync(isKey: false, value, headers),
+            IsMissed()
+                ? $"The newest records of topic '{topic.Name}' could not be read in time. So the record can have "
+                    + "another form than theirs, and its key can be in another partition already."
+                : null,
+            await ContradictionAsync(isKey: true, key), await ContradictionAsync(isKey: false, value),
             placement is { Hash: null } ? $"Give the key's partition, because {placement.Doubt}." : null,
         ];
         call.Review(call.Flag(EffectReview.Force.Name) ? [] : harms.OfType<string>().Select(Effect.Harm));
@@ -45,11 +58,18 @@ internal sealed class RecordReview(AdminServices services, AdminCall call, Topic
         return (
             placement?.Hash?.PartitionOf(key!.Value.Span, count) ?? partition,
             isIdleTombstone ? data.Warn(RecordInput.IdleTombstoneWarning(topic.Name)) : null);
-    }
 
-    private async ValueTask<string?> ContradictionAsync(
-        bool isKey, ReadOnlyMemory<byte>? part, List<RecordHeader> headers) =>
-        (await data.FormAsync(isKey)).Contradiction(RecordInput.FormOf(part, headers, isKey)) is { } text
-            ? $"{text} The topic's consumers can fail at such a record."
-            : null;
+        bool IsMissed() =>
+            (key is not null && newest.Misses(isKey: true)) || (value is not null && newest.Misses(isKey: false));
+
+        async ValueTask<string?> ContradictionAsync(bool isKey, ReadOnlyMemory<byte>? part)
+        {
+            TopicForm form = _reread is null
+                ? await data.FormAsync(isKey)
+                : await services.Forms.DecideAsync(call, topic.Name, isKey, _reread);
+            return form.Contradiction(RecordInput.FormOf(part, headers, isKey)) is { } text
+                ? $"{text} The topic's consumers can fail at such a record."
+                : null;
+        }
+    }
 }

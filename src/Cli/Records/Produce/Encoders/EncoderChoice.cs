@@ -84,6 +84,11 @@ internal sealed class EncoderChoice(
     /// <summary>Returns the schema for a table, whose rows get the form that the topic's values have.</summary>
     private async Task<ValueSchema?> OfTableAsync()
     {
+        if (_chosen.ValueFormat is null)
+        {
+            await forms.RequireNewestAsync(isKey: false, "add --value-format schema or --value-format string");
+        }
+
         TopicForm form = await forms.FindAsync(isKey: false);
         TopicSubject subject = await forms.SubjectAsync(isKey: false);
         if (!subject.IsKnown && form.Form is null && _chosen.ValueFormat is null)

@@ -87,8 +87,9 @@ internal sealed class RecordChecks(
 
     private async Task CheckHashAsync(int partitions)
     {
-        KeyPlacement placement = KeyPlacement.Of(
-            request.Topic, partitions, topic.Limits is { IsCompacted: true }, await forms.NewestAsync());
+        NewestRecords newest = await forms.RequireNewestAsync(
+            isKey: true, $"choose with --partition, or with {PartitionerOption.Choices}");
+        var placement = KeyPlacement.Of(request.Topic, partitions, topic.Limits is { IsCompacted: true }, newest);
         if (placement.Doubt is { } doubt)
         {
             throw new ToolException(
@@ -130,6 +131,13 @@ internal sealed class RecordChecks(
                 $"{fact} is {Amounts.DurationInWords(ms)}, so the next retention check can delete it",
                 $"raise the retention with 'kraftsharp topics alter {request.Topic} --config retention.ms=-1', or add "
                 + "--timestamps now; --timestamps keep sends the records as they are");
+        }
+
+        if (topic.Remote is { AreConfigsLate: true })
+        {
+            throw new ToolException(
+                $"{fact} could not be read in time",
+                "--timeout-ms waits longer, and --timestamps keep or --timestamps now writes without this check");
         }
 
         _isAgeSettled = true;

@@ -9,7 +9,8 @@ namespace KRaftSharp.Cli.Records.Produce.Target;
 
 /// <summary>Applies the topic's <see cref="TopicForm"/> to the records of <c>produce</c>.</summary>
 /// <remarks>A form that the user has chosen gets at most a warning, for which no record waits. Any other record waits
-/// for the topic's newest records and its subject, and is refused if they contradict its form.</remarks>
+/// for the topic's newest records and its subject, and is refused if they contradict its form, or if an outage
+/// hides those records.</remarks>
 internal sealed class ProducedForms(
     ToolContext context, ProduceRequest request, ProducedTopic topic, RemoteSchemas schemas,
     CancellationToken cancellation)
@@ -27,7 +28,22 @@ internal sealed class ProducedForms(
 
     private TimeSpan Patience => context.HasTimeout ? context.DetailTimeout : ShortWait;
 
-    public async Task<NewestRecords> NewestAsync() => _remote is null ? new() : await _remote.Newest;
+    /// <summary>Returns the newest records for a check that must be made before the write.</summary>
+    /// <param name="remedy">The options that replace the check.</param>
+    /// <exception cref="ToolException">The records or the settings could not be read in time.</exception>
+    public async Task<NewestRecords> RequireNewestAsync(bool isKey, string remedy)
+    {
+        if (_remote is not null && !await _remote.TryCompleteAsync(isKey))
+        {
+            throw new ToolException(
+                $"the {(_remote.AreConfigsLate ? "settings" : "newest records")} of topic '{request.Topic}' could not "
+                + $"be read in time, so it is unknown whether the {(isKey ? "keys" : "values")} fit it",
+                $"--timeout-ms waits longer, and 'kraftsharp topics describe {request.Topic}' shows a partition "
+                + $"without a leader. To write without this check, {remedy}");
+        }
+
+        return await NewestAsync();
+    }
 
     public async Task<TopicSubject> SubjectAsync(bool isKey)
     {
@@ -54,6 +70,7 @@ internal sealed class ProducedForms(
         if (IsFirst(record.Value, record, isKey: false))
         {
             await CheckAsync(isKey: false, RecordInput.FormOf(record.Value, record.Headers, isKey: false));
+            await RefuseArrayAsync(record.Value.GetValueOrDefault());
         }
 
         if (IsFirst(record.Key, record, isKey: true))
@@ -75,6 +92,20 @@ internal sealed class ProducedForms(
         await _warnings.WaitAsync(Patience, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
     private static int IndexOf(bool isKey, bool isPlain) => (isKey ? 2 : 0) + (isPlain ? 1 : 0);
+
+    private async Task<NewestRecords> NewestAsync() => _remote is null ? new() : await _remote.Newest;
+
+    // An array is a valid value. Only the topic's other values can show that its items were meant as records.
+    private async Task RefuseArrayAsync(ReadOnlyMemory<byte> value)
+    {
+        if (request.Format is null && value.Span.TrimStart(" \t"u8) is [(byte)'[', .. var items]
+            && items.TrimStart(" \t"u8) is [(byte)'{', ..] && (await NewestAsync()).HasOnlyObjects)
+        {
+            throw new ToolException(
+                $"a JSON array would become one record, but the newest values of topic '{request.Topic}' are objects",
+                "jq -c '.[]' turns it into one line for each item, and --format string sends it as it is");
+        }
+    }
 
     private bool IsFirst(ReadOnlyMemory<byte>? part, in ProducerRecord record, bool isKey) =>
         part is { IsEmpty: false } && !Interlocked.Exchange(
@@ -110,7 +141,10 @@ internal sealed class ProducedForms(
             return;
         }
 
-        if ((await NewestAsync()).FormsOf(isKey) is [_, ..] seen && seen.All(form => form == written))
+        string valueOption = request.Format is null ? "--format" : "--value-format";
+        string option = isKey ? "--key-format" : valueOption;
+        NewestRecords newest = await RequireNewestAsync(isKey, $"give their form, as in {option} string");
+        if (newest.FormsOf(isKey) is [_, ..] seen && seen.All(form => form == written))
         {
             return;
         }
@@ -124,7 +158,7 @@ internal sealed class ProducedForms(
 
         if (!isKey && topicForm.Form is null && _remote is not null && await _remote.HasMissedRecordsAsync())
         {
-            context.Warn($"warning: not all partitions of topic '{request.Topic}' could be read in time, so the input "
+            context.Warn($"warning: not all partitions of topic '{request.Topic}' could be read, so the input "
                 + "may not have been compared with its records");
         }
 

@@ -115,7 +115,7 @@ internal sealed class ProducedTopic(
     {
         if (View is not null)
         {
-            Remote = new(context, admin, View, schemas, cancellation);
+            Remote = new(context, admin, View, schemas, options.MaxBlock, cancellation);
             Limits = new(await Remote.Configs, options);
         }
     }

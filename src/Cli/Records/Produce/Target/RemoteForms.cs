@@ -13,11 +13,13 @@ namespace KRaftSharp.Cli.Records.Produce.Target;
 /// <remarks>It first asks for the user's permissions, so that a producer without READ causes no denial in the audit
 /// log.</remarks>
 /// <param name="admin">The client that has just described the topic.</param>
+/// <param name="patience">The limit of each wait for a fact that the command needs.</param>
 internal sealed class RemoteForms(
-    ToolContext context, KafkaAdmin admin, TopicView topic, RemoteSchemas schemas, CancellationToken cancellation)
+    ToolContext context, KafkaAdmin admin, TopicView topic, RemoteSchemas schemas, TimeSpan patience,
+    CancellationToken cancellation)
 {
     private readonly Dictionary<bool, Task<TopicSubject>> _subjects = [];
-    private readonly RemoteNewest _newest = new(context, admin, topic, cancellation);
+    private RemoteNewest _newest = new(context, admin, topic, cancellation);
 
     /// <summary>Empty if they cannot be read.</summary>
     public Task<Dictionary<string, string?>> Configs => field ??= ReadConfigsAsync();
@@ -25,7 +27,14 @@ internal sealed class RemoteForms(
     /// <summary>The offsets that <see cref="Newest"/> keeps to. A writer awaits them before its first record.</summary>
     public Task<LogRange[]> Ranges => field ??= ListRangesAsync();
 
-    public Task<NewestRecords> Newest => field ??= ReadNewestAsync();
+    public Task<NewestRecords> Newest
+    {
+        get => field ??= ReadNewestAsync();
+        private set;
+    }
+
+    /// <summary>True if <see cref="Configs"/> is empty because the cluster has not responded in time.</summary>
+    public bool AreConfigsLate { get; private set; }
 
     /// <summary>Null if the permissions are unknown.</summary>
     private Task<IReadOnlySet<AclOperation>?> Allowed => field ??= ReadAllowedAsync();
@@ -33,6 +42,21 @@ internal sealed class RemoteForms(
     /// <summary>True if <see cref="Newest"/> has ended without the records of a partition, for another cause than a
     /// missing permission.</summary>
     public async Task<bool> HasMissedRecordsAsync() => _newest.IsIncomplete || await Allowed is null;
+
+    /// <summary>Reads <see cref="Newest"/> again, and with patience, if the quick look has missed the keys or values.
+    /// Returns false if they or the settings stay unknown for a timeout or an unavailable partition.</summary>
+    public async Task<bool> TryCompleteAsync(bool isKey)
+    {
+        if ((await Newest).Misses(isKey) && _newest.Patience is null)
+        {
+            _newest = new(context, admin, topic, cancellation) { Patience = patience };
+            Newest = _newest.ReadAsync(await _newest.ListRangesAsync());
+        }
+
+        NewestRecords newest = await Newest;
+        cancellation.ThrowIfCancellationRequested();
+        return !newest.Misses(isKey) && !AreConfigsLate;
+    }
 
     public async Task<SchemaValidation?> ValidationAsync() => TopicLimits.ValidationOf(await Configs);
 
@@ -79,10 +103,11 @@ internal sealed class RemoteForms(
     {
         try
         {
-            return (await call.WaitAsync(context.DetailTimeout, cancellation)).Values.Single().Value;
+            return (await call.WaitAsync(patience, cancellation)).Values.Single().Value;
         }
         catch (Exception error) when (error is KafkaException or TimeoutException)
         {
+            AreConfigsLate = RemoteNewest.IsOutage(error);
             return null;
         }
     }

@@ -46,7 +46,7 @@ public sealed class DryRunTests(SecureFixture secure) : IClassFixture<SecureFixt
         await AssertRefusedAsync(http, "quorum is static", AddVoter(2, new Uuid(1, 2).ToString(), "CONTROLLER", 1));
         await AssertRefusedAsync(http, "deletion is disabled", "DELETE ~/topics/plain");
         await AssertRefusedAsync(http, "force=true", "POST /v1/brokers/1:fence");
-        await AssertRefusedAsync(http, "has no cleanup", "DELETE /v1/topics/kept/records");
+        await AssertRefusedAsync(http, "has an empty cleanup.policy", "DELETE /v1/topics/kept/records");
         await AssertRefusedAsync(http, "is internal", "DELETE /v1/topics/__consumer_offsets/records");
         await AssertRefusedAsync(http, "error_code\":400", $"POST ~/topics/compacted/records {{{Record}}}");
         await AssertRefusedAsync(http, "error_code\":413", $"POST ~/topics/small/records {{{Record}}}");

@@ -40,30 +40,6 @@ internal sealed record PersistedState
     /// <summary>The offset after the last one that the state tells about.</summary>
     public long EndOffset => Batches is [.., var last] ? last.LastOffset + 1 : StartOffset;
 
-    /// <summary>Returns the state with the start offset at the first record that is not complete.</summary>
-    /// <remarks>The stored offset lags by one write, because a leader moves its own only after the acknowledgements are
-    /// stored. In an idle group it would stay behind for good.</remarks>
-    public PersistedState Advanced()
-    {
-        long start = StartOffset;
-        int passed = 0;
-        while (passed < Batches.Count && Batches[passed].FirstOffset == start
-            && Batches[passed].State is RecordState.Acknowledged or RecordState.Archived)
-        {
-            start = Batches[passed].LastOffset + 1;
-            passed++;
-        }
-
-        return this with
-        {
-            StartOffset = start,
-            Batches = [.. Batches.Skip(passed)],
-            DeliveryCompleteCount = DeliveryCompleteCount == NoCount
-                ? NoCount
-                : (int)Math.Max(0, DeliveryCompleteCount - (start - StartOffset)),
-        };
-    }
-
     /// <summary>Returns the state without what it tells about this offset and the later ones.</summary>
     public PersistedState TruncatedTo(long end)
     {

@@ -157,7 +157,7 @@ internal sealed class ShareStateShard(int partition, ShardTimers timers, ShareSt
     {
         ShareStateResult? error = key.Partition < 0 ? Negative("partition id") : CheckPartitionExists(key);
         return deferred.AfterPendingWrites(
-            error ?? new ShareStateResult(ErrorCode.None, null, Find(key)?.Advanced() ?? new PersistedState()));
+            error ?? new ShareStateResult(ErrorCode.None, null, Find(key) ?? new PersistedState()));
     }
 
     /// <summary>Deletes the state of deleted topics.</summary>

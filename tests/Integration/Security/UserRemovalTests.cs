@@ -141,7 +141,9 @@ public sealed class UserRemovalTests : IAsyncLifetime
         await Wait.UntilAsync(() => _cluster.Nodes.All(node => node.Node!.Image.DelegationTokens.Tokens.Count == 1));
         await using KafkaAdmin job = await ConnectToAllAsync(eve with
         {
-            UserName = token.Id, Password = Convert.ToBase64String(token.Hmac.Span), IsDelegationToken = true,
+            UserName = token.Id,
+            Password = Convert.ToBase64String(token.Hmac.Span),
+            IsDelegationToken = true,
         });
 
         await admin.Users.AlterAsync([ScramChange.Set("eve", ScramMechanism.Sha256, "new")]);

@@ -80,7 +80,8 @@ internal sealed class RecordFlow(
 
     private async Task<long> PassAsync(bool isTrial, RecordSink take)
     {
-        ReadingPass pass = new(request, _template, _isChecked ? static _ => { } : context.Warn)
+        Action<string> ignore = static _ => { };
+        ReadingPass pass = new(request, _template, _isChecked ? ignore : context.Warn)
         {
             IsChecked = _isChecked,
             IsFile = input.IsFile,

@@ -31,8 +31,10 @@ public sealed class PrometheusTests(MonitoredNodes cluster, ITestOutputHelper ou
         await cluster.ToolAsync("consume", "orders", "--group", "g", "--from-beginning", "--until-end");
         await Wait.UntilAsync(() => HasDataAsync("sum(up) == 3"), prometheus.ToString);
 
-        // This gauge exists only after such an election. alert-cases.yml tests its rule.
-        string[] queries = [.. Dashboards.Queries().Except(["kraftsharp_unclean_election_age_seconds"])];
+        // These gauges exist only after such an election, and for a topic that a group has left. alert-cases.yml tests
+        // their rules.
+        string[] absent = ["kraftsharp_unclean_election_age_seconds", "kraftsharp_consumergroup_unassigned_lag"];
+        string[] queries = [.. Dashboards.Queries().Except(absent)];
         foreach (string query in queries)
         {
             await Wait.UntilAsync(

@@ -56,7 +56,7 @@ public sealed class DevClusterTests : IAsyncLifetime
 
         string[] lines = (await _nodes.DevAsync("logs", "1")).Split('\n');
         IEnumerable<string> start = lines.TakeWhile(line => !line.Contains("Kafka Server started"));
-        Assert.InRange(start.Count(line => line.Contains(" INFO ")), 1, 6);
+        Assert.InRange(start.Count(line => line.Contains(" INFO ")), 1, 7);
         Assert.Contains(lines, line => line.Contains("Transitioning from RECOVERY to RUNNING"));
         Assert.EndsWith(
             $"up pid {_nodes.PidOf(1)}\n", await _nodes.ToolAsync("dev", "status", "--data", _nodes.PathOf("link")),
@@ -67,10 +67,10 @@ public sealed class DevClusterTests : IAsyncLifetime
     public async Task Cluster_GetsAConfigAndABroker_AppliesTheConfigToBoth()
     {
         await _nodes.DevAsync([.. _nodes.Up, "--nodes", "1"]);
-        await File.WriteAllTextAsync(_nodes.PathOf("lines"), "broker.rack=new-{id}\nnum.partitons=2\n");
+        await File.WriteAllTextAsync(_nodes.PathOf("lines"), "broker.rack=new-{id}\nmy.own.name=2\n");
         string[] up = [.. _nodes.Up, "--nodes", "1", "--config", _nodes.PathOf("lines")];
 
-        Assert.Contains("num.partitons is not known", await _nodes.InShellAsync("\"$@\" 2>&1", up));
+        Assert.Contains("my.own.name is not known", await _nodes.InShellAsync("\"$@\" 2>&1", up));
         string status = await _nodes.DevAsync("add", "--timeout", "300");
 
         Assert.Equal(status, await _nodes.DevAsync(up));

@@ -33,7 +33,7 @@ internal sealed class SearchStream(
     /// <summary>The number of records that the nodes have searched.</summary>
     public long Records { get; private set; }
 
-    /// <summary>What a search without hits has compared.</summary>
+    /// <summary>The description of the comparison that a search without hits has made.</summary>
     public string? Compared { get; private set; }
 
     /// <summary>True if the command searches other topics too, so that messages must name this one.</summary>

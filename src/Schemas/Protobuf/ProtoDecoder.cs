@@ -26,7 +26,7 @@ internal sealed class ProtoDecoder(
     private readonly FieldPath _path = new();
     private Form _form = withShortForms ? Form.ShortIfExact : Form.Long;
 
-    /// <summary>How a well-known type is written.</summary>
+    /// <summary>The form in which a well-known type is written.</summary>
     private enum Form
     {
         Long,

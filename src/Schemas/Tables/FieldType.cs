@@ -43,7 +43,7 @@ internal sealed record CellType(CellKind Kind)
     public AvroTime? Time { get; init; }
 }
 
-/// <summary>What a schema in any of the three languages requires of a field, as far as a table needs to know it.
+/// <summary>The type of a field in any of the three schema languages, as far as a table needs to know it.
 /// </summary>
 /// <param name="Cells">The types that a value can have, in the order of <see cref="CellKind"/>.</param>
 internal sealed record FieldType(params CellType[] Cells)

@@ -4,7 +4,7 @@ using KRaftSharp.Cli.Output;
 
 namespace KRaftSharp.Tests.Integration.Tool;
 
-/// <summary>What <c>consume</c> prints of transactions, and what it commits for a group.</summary>
+/// <summary>The output of <c>consume</c> for transactions, and its commits for a group.</summary>
 [Collection(ToolGroup.Name)]
 [Trait("Category", "Slow")]
 public sealed class GroupReadingTests(ToolCluster cluster)

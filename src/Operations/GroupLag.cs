@@ -60,15 +60,20 @@ internal readonly record struct GroupLag(long? Counted, int UncountedPartitions 
     }
 
     /// <summary>Returns a sentence on the part of <see cref="Full"/> that the group may never read, or null.</summary>
-    public string? Note() => UncountedRecords == 0 || Full is null
+    public string? Note(bool isShare) => UncountedRecords == 0 || Full is null
         ? null
-        : $"The lag includes {Amounts.Of(UncountedRecords, "record")} in "
-            + $"{Amounts.Of(UncountedPartitions, "partition")} without a committed offset. A consumer that starts at "
-            + "the end (auto.offset.reset=latest) skips such records, but they count until it commits there.";
+        : $"The lag includes {Amounts.Of(UncountedRecords, "record")} in {Uncounted(isShare)}. " + (isShare
+            ? "The group's setting share.auto.offset.reset decides where it starts when a member first fetches there."
+            : "A consumer that starts at the end (auto.offset.reset=latest) skips such records, but they count until "
+                + "it commits there.");
 
     /// <summary>Returns a sentence on what <see cref="Counted"/> leaves out, or null.</summary>
-    public string? Caveat() => UncountedPartitions == 0
+    public string? Caveat(bool isShare) => UncountedPartitions == 0
         ? null
         : $"The lag leaves out {(UncountedRecords > 0 ? $"{Amounts.Of(UncountedRecords, "record")} in " : "")}"
-            + $"{Amounts.Of(UncountedPartitions, "partition")} without a committed offset.";
+            + $"{Uncounted(isShare)}.";
+
+    // A share group never commits. It gets a start offset in a partition when a member first fetches from it.
+    private string Uncounted(bool isShare) =>
+        $"{Amounts.Of(UncountedPartitions, "partition")} without a {(isShare ? "start" : "committed")} offset";
 }

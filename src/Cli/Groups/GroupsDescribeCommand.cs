@@ -83,13 +83,13 @@ internal static class GroupsDescribeCommand
     private static IEnumerable<string> CaveatsOf(
         GroupDescription group, PartitionLag[] rows, GroupLag total, Screen screen)
     {
-        if ((screen.IsForPerson ? total.Note() : total.Caveat()) is { } caveat)
+        bool isShare = group.Type == GroupType.Share;
+        if ((screen.IsForPerson ? total.Note(isShare) : total.Caveat(isShare)) is { } caveat)
         {
             yield return caveat;
         }
 
-        if (screen.IsForPerson && group.Type == GroupType.Share
-            && rows.Any(row => row.LogEndOffset - row.Committed > row.Lag))
+        if (screen.IsForPerson && isShare && rows.Any(row => row.LogEndOffset - row.Committed > row.Lag))
         {
             yield return "The lag leaves out the records after the start offset that are done.";
         }

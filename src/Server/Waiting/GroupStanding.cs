@@ -88,7 +88,7 @@ internal sealed record GroupStanding(string Id, GroupDescription? Group, IReadOn
                 + (Partitions.Count > 0 ? LagText() : "no known topic"),
             .. Some([.. Partitions.Where(one => one.Range is null || !one.Behind.IsCaughtUp()).Select(LineOf)]),
             .. Some([.. Members.Select(LineOf)]),
-            .. Behind.Note() is { } note ? (string[])[$"  {note}"] : [],
+            .. Behind.Note(Group.Type == GroupType.Share) is { } note ? (string[])[$"  {note}"] : [],
         ];
 
     private string LagText() => (Behind.Full is { } lag ? $"a lag of {lag}" : "an unknown lag")

@@ -332,9 +332,19 @@ public sealed class ConsoleRecordTests(ThreeNodes cluster, ConsoleFixture consol
         await console.CreateAsync("console-queue", Orders(6));
         await cluster.ToolAsync("consume", "console-queue", "--share-group", "console-queue", "-n", "1");
 
+        // The group has no work left, except in five partitions where it has no start offset.
+        await console.CreateAsync("console-unfetched", Orders(6));
+        const string Reset = "v1/groups/console-queue/offsets:reset";
+        await SendAsync(HttpMethod.Post, Reset, new { to = "latest", topics = (string[])["console-queue"] });
+        await SendAsync(
+            HttpMethod.Post, Reset,
+            new { to = "latest", topics = (string[])["console-unfetched"], partitions = (int[])[0] });
+
         await using ConsolePage page = await console.OpenAsync("groups/console-queue");
 
-        await page.ShowsAsync("A share group", ".lead");
+        await page.ShowsAsync("without a start offset", ".lead");
+        await page.ShowsAsync("Unknown: no start offset in 5 partitions", ".figures");
+        await page.ShowsAsync("kraftsharp-cli left", "main");
         await page.Expect("main").Not.ToContainTextAsync("commit");
     }
 

@@ -68,16 +68,18 @@ internal sealed record GroupRow(
     public long UncountedRecords { get; init; }
 
     /// <summary>A sentence on what the lag leaves out, or null.</summary>
-    public string? LagCaveat => Behind.Caveat();
+    public string? LagCaveat => Behind.Caveat(IsShare);
 
     /// <summary>The lag with the records of the partitions that have no commit. The console shows this one.</summary>
     public long? FullLag => Whole.Full;
 
     /// <summary>A sentence on those records, or null.</summary>
-    public string? FullLagNote => Whole.Note();
+    public string? FullLagNote => Whole.Note(IsShare);
 
     /// <summary>The operations that the caller may perform on the group.</summary>
     public string[] AuthorizedOperations { get; init; } = [];
+
+    private bool IsShare => Type.Equals("share", StringComparison.OrdinalIgnoreCase);
 
     private GroupLag Whole { get; init; }
 
@@ -124,8 +126,9 @@ internal sealed record GroupRow(
     /// <param name="emptyLag">The part of the lag that holds no record for the group.</param>
     public GroupRow Judge(long emptyLag)
     {
+        string missing = IsShare ? "start offset" : "commit";
         (GroupProgress, string) partial =
-            (GroupProgress.Unknown, $"Unknown: no commit in {Amounts.Of(UncountedPartitions, "partition")}");
+            (GroupProgress.Unknown, $"Unknown: no {missing} in {Amounts.Of(UncountedPartitions, "partition")}");
         (GroupProgress progress, string text) = this switch
         {
             { StalledMs: { } ms } => (GroupProgress.Stuck, $"Stuck for {Roughly(ms / 1000.0)}"),

@@ -60,7 +60,7 @@ internal sealed class GroupAdminRoutes(AdminServices services)
                 Uncommitted = Array.ConvertAll(
                     uncommitted, one => new UncommittedLagData(one.Topic, one.Partition, one.End, one.Lag.Full)),
                 FullLag = lags.Count > 0 ? whole.Full : null,
-                FullLagNote = whole.Note(),
+                FullLagNote = whole.Note(group.Group.IsShare),
                 Retries = retries is null ? null : new(retries.Group, retries.Waiting, retries.Note),
             },
             AdminJson.Default.GroupData);

@@ -12,8 +12,6 @@ import { deleteGroup, isShare, resetOffsets } from '../actions/groups.js';
 import { groupState, progressOf } from './groups.js';
 
 const MAX_LINES = 24, LINE_HEIGHT = 17;
-const SHARE_NOTE = 'The lag includes the partitions from which no member has fetched yet. '
-  + 'The setting share.auto.offset.reset of the group decides where it starts there.';
 
 const ago = ms => (ms ?? null) === null ? '–' : `${duration(Math.max(1, Math.round(ms / 1000)) * 1000)} ago`;
 
@@ -96,7 +94,7 @@ function progress(group, listed) {
     lag > 0 && `The group is ${note ? 'up to ' : ''}${plural(lag, 'record')} behind. `,
     listed?.waiting_partitions > 0 && 'Some partitions stand still while their member reads the backlog of another. ',
     leaderless > 0 && `The lag of ${plural(leaderless, 'partition')} is unknown: no leader responds. `,
-    note && isShare(group) ? SHARE_NOTE : note];
+    note];
 }
 
 function memberTable(group, members) {
@@ -143,5 +141,5 @@ function offsetTable(view, group, listed, members, ages) {
     ['Lag', row => [exact(row.lag), meter(Number(row.lag) / largest)], 'num'],
     ['', row => requiring('READ', listed,
       actionButton('Reset', resetOffsets(group.group_id, isShare(group), row.topic, row.partition)))],
-  ], group.lags, 'No committed offsets.', partitionName);
+  ], group.lags, isShare(group) ? 'No start offsets.' : 'No committed offsets.', partitionName);
 }

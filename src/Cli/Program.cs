@@ -40,6 +40,14 @@ if (args is ["balance" or "backup", ..])
     invocation.ProcessTerminationTimeout = TimeSpan.FromSeconds(30);
 }
 
+if (args is ["consume", ..])
+{
+    // After a signal, 'consume' first waits for the reader of its pipe, and then commits.
+    invocation.ProcessTerminationTimeout = TimeSpan.FromSeconds(5);
+}
+
+// A server handles its signals by itself.
+using IDisposable? hangUp = args is ["server", ..] ? null : HangUp.ActAsTerminate(invocation);
 return await Usage.RunAsync(
     args is ["server", ..] ? Tool.CreateServerRoot() : Tool.CreateRoot(Environment.GetEnvironmentVariable), args,
     invocation);

@@ -66,13 +66,18 @@ internal sealed class ToolConfiguration : InvocationConfiguration
     /// <exception cref="OutputClosedException">The output has no reader any more.</exception>
     public void Write(ReadOnlySpan<byte> bytes)
     {
+        RequireReader();
+        OutputStream.Write(bytes);
+        OutputStream.Flush();
+    }
+
+    /// <exception cref="OutputClosedException">The output has no reader any more.</exception>
+    public void RequireReader()
+    {
         if (IsOutputClosed())
         {
             throw new OutputClosedException();
         }
-
-        OutputStream.Write(bytes);
-        OutputStream.Flush();
     }
 
     private static int TerminalWidth()

@@ -61,19 +61,13 @@ internal static class OutputReader
         }
     }
 
-    /// <summary>Gives the reader a moment after Ctrl+C. Returns false, and warns, if records stay in the pipe.
-    /// </summary>
-    public static async Task<bool> HasTakenAllAsync(ToolContext context)
-    {
-        if (context.Configuration.CountUnreadOutput is not { } unread
-            || await WaitAsync(() => unread() == 0, Round, CancellationToken.None))
-        {
-            return true;
-        }
+    /// <summary>Gives the reader a moment after a signal. Returns false if records stay in the pipe.</summary>
+    public static async Task<bool> HasTakenAllAsync(ToolContext context) =>
+        context.Configuration.CountUnreadOutput is not { } unread
+        || await WaitAsync(() => unread() == 0, Round, CancellationToken.None);
 
+    public static void WarnOfUnreadRecords(ToolContext context) =>
         context.Warn($"the reader of the output has not taken all of it, so {AreRepeated}");
-        return false;
-    }
 
     /// <summary>Tells the user why a group has not moved on.</summary>
     public static void WarnOfEarlyEnd(ToolContext context) => context.Warn(

@@ -55,7 +55,8 @@ internal sealed class PartitionReading(
         {
             if (!await OutputReader.HasTakenAllAsync(context))
             {
-                Rewind();
+                Rewind(); // first, because the warning fails if its terminal is gone
+                OutputReader.WarnOfUnreadRecords(context);
             }
 
             throw;
@@ -90,6 +91,8 @@ internal sealed class PartitionReading(
         Stopwatch idle = Stopwatch.StartNew();
         while (_left > 0 && (consumer.Assigned.Count == 0 || Unfinished.Any()))
         {
+            // A write to a pipe also returns if its reader has ended, and the poll would commit those records.
+            context.Configuration.RequireReader();
             using FetchedRecords fetched = await consumer.PollAsync(PollTime, cancellation);
             Print(fetched);
             consumer.Loop.Finish(); // the close commits what is printed, also after Ctrl+C

@@ -30,7 +30,7 @@ internal sealed class AvroEncoder(WorkLimit limit, bool checksUnits)
     public ReadOnlySpan<byte> Encode(AvroType root, JsonElement value)
     {
         // A text is taken for a date only if the value fits in no other way, as in a union of a date and a string.
-        string? error = Write(root, value);
+        Misfit? error = Write(root, value);
         if (error is not null && _hasMetDateText)
         {
             _output.ResetWrittenCount();
@@ -40,7 +40,7 @@ internal sealed class AvroEncoder(WorkLimit limit, bool checksUnits)
 
         if (error is not null)
         {
-            throw new FormatException(error);
+            throw new MisfitException(error);
         }
 
         // Confluent's serializers write a top-level "bytes" value without its length.
@@ -48,7 +48,7 @@ internal sealed class AvroEncoder(WorkLimit limit, bool checksUnits)
         return root.Kind == AvroKind.Bytes ? Take(ref payload, ReadZigZag(ref payload)) : payload;
     }
 
-    private static string Mismatch(AvroType type, JsonElement value) =>
+    private static Misfit Mismatch(AvroType type, JsonElement value) =>
         $"{value.Describe()} is not of type {JsonInput.Brief(type.BranchName)}";
 
     private static long? IntegerOf(JsonElement value)
@@ -61,7 +61,7 @@ internal sealed class AvroEncoder(WorkLimit limit, bool checksUnits)
         return value.Exact().Scaled(0, MaxLongDigits) is { } whole && whole.GetBitLength() < 64 ? (long)whole : null;
     }
 
-    private string? Write(AvroType type, JsonElement value)
+    private Misfit? Write(AvroType type, JsonElement value)
     {
         limit.Scan(value.ValueKind is JsonValueKind.Object or JsonValueKind.Array ? 0 : value.Raw().Length);
         limit.Hold(_output.Capacity - _heldBytes);
@@ -104,7 +104,7 @@ internal sealed class AvroEncoder(WorkLimit limit, bool checksUnits)
         }
     }
 
-    private string? WriteInteger(AvroType type, long integer)
+    private Misfit? WriteInteger(AvroType type, long integer)
     {
         if (checksUnits && !_isDefault && type.Logical is not null
             && AvroTime.Of(type)?.Mistake(integer) is { } mistake)
@@ -122,7 +122,7 @@ internal sealed class AvroEncoder(WorkLimit limit, bool checksUnits)
         _output.Write(bytes);
     }
 
-    private string? WriteReal(AvroType type, JsonElement value)
+    private Misfit? WriteReal(AvroType type, JsonElement value)
     {
         RealBits reals = type.Reals;
         bool isNumber = value.ValueKind == JsonValueKind.Number;
@@ -135,7 +135,7 @@ internal sealed class AvroEncoder(WorkLimit limit, bool checksUnits)
         return null;
     }
 
-    private string? WriteTime(AvroTime time, JsonElement value)
+    private Misfit? WriteTime(AvroTime time, JsonElement value)
     {
         limit.Step(StepsPerNumber);
         if (time.ToNumber(value.GetString()!) is not { } number)
@@ -154,7 +154,7 @@ internal sealed class AvroEncoder(WorkLimit limit, bool checksUnits)
         return null;
     }
 
-    private string? WriteBytes(AvroType type, JsonElement value)
+    private Misfit? WriteBytes(AvroType type, JsonElement value)
     {
         string? text = value.ValueKind == JsonValueKind.String ? value.GetString() : null;
         byte[]? bytes;
@@ -191,7 +191,7 @@ internal sealed class AvroEncoder(WorkLimit limit, bool checksUnits)
         return null;
     }
 
-    private string? WriteSymbol(AvroType type, JsonElement value)
+    private Misfit? WriteSymbol(AvroType type, JsonElement value)
     {
         if (!type.SymbolIndexes.TryGetValue(value.GetString()!, out int index))
         {
@@ -202,7 +202,7 @@ internal sealed class AvroEncoder(WorkLimit limit, bool checksUnits)
         return null;
     }
 
-    private string? WriteArray(AvroType element, JsonElement items)
+    private Misfit? WriteArray(AvroType element, JsonElement items)
     {
         WriteZigZag(_output, items.GetArrayLength());
         int index = 0;
@@ -210,7 +210,7 @@ internal sealed class AvroEncoder(WorkLimit limit, bool checksUnits)
         {
             if (Write(element, item) is { } error)
             {
-                return limit.Charge($"item {index}: {error}");
+                return limit.Charge($"item {index}: {error.Reason}");
             }
 
             index++;
@@ -220,7 +220,7 @@ internal sealed class AvroEncoder(WorkLimit limit, bool checksUnits)
         return null;
     }
 
-    private string? WriteMap(AvroType element, JsonElement map)
+    private Misfit? WriteMap(AvroType element, JsonElement map)
     {
         WriteZigZag(_output, map.GetPropertyCount());
         foreach (JsonProperty entry in map.EnumerateObject())
@@ -228,7 +228,7 @@ internal sealed class AvroEncoder(WorkLimit limit, bool checksUnits)
             WriteSized(Encoding.UTF8.GetBytes(limit.Charge(entry.Name)));
             if (Write(element, entry.Value) is { } error)
             {
-                return limit.Charge($"key {JsonInput.Brief(entry.Name)}: {error}");
+                return limit.Charge($"key {JsonInput.Brief(entry.Name)}: {error.Reason}");
             }
         }
 
@@ -245,7 +245,7 @@ internal sealed class AvroEncoder(WorkLimit limit, bool checksUnits)
         }
     }
 
-    private string? WriteRecord(AvroType type, JsonElement record)
+    private Misfit? WriteRecord(AvroType type, JsonElement record)
     {
         limit.Scan(type.Fields.Count);
         var given = new JsonElement?[type.Fields.Count];
@@ -274,7 +274,8 @@ internal sealed class AvroEncoder(WorkLimit limit, bool checksUnits)
             if ((given[i] is { } value ? Write(field.Type, value) : WriteDefault(field)) is { } error)
             {
                 string name = JsonInput.Brief(field.Name);
-                return limit.Charge(given[i] is null ? $"field {name} is missing" : $"field {name}: {error}");
+                string reason = given[i] is null ? $"field {name} is missing" : $"field {name}: {error.Reason}";
+                return new(limit.Charge(reason), [field.Name, .. error.Path]);
             }
         }
 
@@ -283,18 +284,18 @@ internal sealed class AvroEncoder(WorkLimit limit, bool checksUnits)
 
     // Writes a field that the input leaves out. If the field has no default, this writes null, so the field may be left
     // out only if its type allows null.
-    private string? WriteDefault(AvroField field)
+    private Misfit? WriteDefault(AvroField field)
     {
         bool wasDefault = _isDefault;
         _isDefault = true;
-        string? error = Write(field.Type, field.DefaultJson);
+        Misfit? error = Write(field.Type, field.DefaultJson);
         _isDefault = wasDefault;
         return error;
     }
 
-    private string? WriteUnion(AvroType type, JsonElement value)
+    private Misfit? WriteUnion(AvroType type, JsonElement value)
     {
-        string? reason = null;
+        Misfit? reason = null;
         if (value.ValueKind == JsonValueKind.Object && value.GetPropertyCount() == 1)
         {
             JsonProperty only = value.EnumerateObject().First();
@@ -323,10 +324,10 @@ internal sealed class AvroEncoder(WorkLimit limit, bool checksUnits)
         return WriteFirst(type, candidates, value) is { } error ? reason ?? error : null;
     }
 
-    private string? WriteFirst(AvroType type, int[] candidates, JsonElement value)
+    private Misfit? WriteFirst(AvroType type, int[] candidates, JsonElement value)
     {
         limit.Step(StepsPerTrial * Math.Max(0L, candidates.Length - 1));
-        string? reason = null;
+        Misfit? reason = null;
         for (int i = 0; i < candidates.Length; i++)
         {
             int start = _output.WrittenCount;
@@ -375,11 +376,11 @@ internal sealed class AvroEncoder(WorkLimit limit, bool checksUnits)
     }
 
     /// <summary>Writes nothing if the value does not match.</summary>
-    private string? WriteBranch(AvroType type, int index, JsonElement value)
+    private Misfit? WriteBranch(AvroType type, int index, JsonElement value)
     {
         int start = _output.WrittenCount;
         WriteZigZag(_output, index);
-        string? error = Write(type.Children[index], value);
+        Misfit? error = Write(type.Children[index], value);
         if (error is not null)
         {
             Truncate(start);

@@ -29,21 +29,21 @@ internal sealed class JsonPayload(JsonShape lenient, string? title) : PayloadTyp
 
     public override string? Check(ReadOnlySpan<byte> payload, WorkLimit limit, bool isStrict = false) =>
         isStrict && HasStrictRules
-            ? StrictError ?? CheckStrictly(payload, limit, isUserInput: false)
-            : CheckLeniently(payload, limit, isUserInput: false);
+            ? StrictError ?? CheckStrictly(payload, limit, isUserInput: false)?.Reason
+            : CheckLeniently(payload, limit, isUserInput: false)?.Reason;
 
     public override bool PassesSerializers(ReadOnlySpan<byte> payload, WorkLimit limit) =>
         JsonValidator.Validate(lenient, payload, limit, isUserInput: false, asSerializers: true) is null;
 
     /// <summary>Refuses a document only if both readings do.</summary>
-    public string? CheckLeniently(ReadOnlySpan<byte> utf8, WorkLimit limit, bool isUserInput)
+    public Misfit? CheckLeniently(ReadOnlySpan<byte> utf8, WorkLimit limit, bool isUserInput)
     {
-        string? mismatch = JsonValidator.Validate(lenient, utf8, limit, isUserInput, earlier: Earlier);
+        Misfit? mismatch = JsonValidator.Validate(lenient, utf8, limit, isUserInput, earlier: Earlier);
         return mismatch is null || Strict is null ? mismatch : CheckStrictly(utf8, limit, isUserInput);
     }
 
     // Only this reading may reach an unsupported pattern. As a mismatch, that leaves the decision to the lenient one.
-    private string? CheckStrictly(ReadOnlySpan<byte> utf8, WorkLimit limit, bool isUserInput)
+    private Misfit? CheckStrictly(ReadOnlySpan<byte> utf8, WorkLimit limit, bool isUserInput)
     {
         const int StepsPerException = 200;
         try

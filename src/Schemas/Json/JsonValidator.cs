@@ -50,7 +50,7 @@ internal ref struct JsonValidator
     /// required property, and have an unlisted one. Each listed property that is present must still be valid.</param>
     /// <exception cref="FormatException">The limit is exceeded, or the verdict depends on an unsupported pattern.
     /// </exception>
-    public static string? Validate(
+    public static Misfit? Validate(
         JsonShape root, ReadOnlySpan<byte> utf8, WorkLimit limit, bool isUserInput, bool asSerializers = false,
         JsonShape? earlier = null)
     {
@@ -58,8 +58,9 @@ internal ref struct JsonValidator
         using JsonTokens tokens = JsonTokens.Rent();
         JsonValidator validator = new(utf8, tokens, limit, asSerializers);
         JsonReaderOptions options = isUserInput ? JsonInput.Options : new() { MaxDepth = JsonText.MaxDepth };
-        string? error = tokens.Read(utf8, options, limit)
-            ?? (validator.CheckDocument(root, earlier) ? null : validator.Explain(isUserInput));
+        Misfit? error = tokens.Read(utf8, options, limit) is { } syntax
+            ? syntax
+            : validator.FindMisfit(root, earlier, isUserInput);
         validator._memo?.Dispose();
         limit.ReleaseTo(held);
         return error is null && (validator._doubt & Doubt.Unsupported) != 0
@@ -84,15 +85,20 @@ internal ref struct JsonValidator
     // The doubt keeps the excuse from fulfilling the condition of an "if" or a "not".
     private bool Excuses(int map) => _excused?.Contains(map) == true && Pass(Doubt.Unchecked);
 
-    private string Explain(bool quotesValue)
+    private Misfit? FindMisfit(JsonShape root, JsonShape? earlier, bool quotesValue)
     {
+        if (CheckDocument(root, earlier))
+        {
+            return null;
+        }
+
         while (_violation.Shape is CombinationShape { IsTypeList: false } union
             && new BranchResemblance(_values, _limit).Choose(union, _violation.Token) is { } branch)
         {
             Judge(branch, _violation.Token);
         }
 
-        return _limit.Charge(_violation.Describe(_values, quotesValue));
+        return new(_limit.Charge(_violation.Describe(_values, quotesValue)), _violation.PathIn(_values.Tokens));
     }
 
     private bool Check(JsonShape shape, int value)

@@ -32,6 +32,21 @@ internal readonly record struct JsonViolation(
         };
     }
 
+    /// <summary>Returns the names of the properties that lead to the wrong or missing value.</summary>
+    public string[] PathIn(JsonTokens tokens)
+    {
+        Stack<string> names = new(Required is null ? [] : [FirstMissing(Required, tokens)]);
+        for (int at = Required is null ? Token : MapOf(tokens); tokens[at].Parent >= 0; at = tokens[at].Parent)
+        {
+            if (tokens[tokens[at].Parent].Type == JsonTokenType.StartObject)
+            {
+                names.Push(tokens.TextOf(tokens[at].Type == JsonTokenType.PropertyName ? at : at - 1).ToString());
+            }
+        }
+
+        return [.. names];
+    }
+
     private static string NameOf(JsonShape type) => type switch
     {
         CombinationShape list => string.Join(" or ", list.Branches.Select(NameOf)),
@@ -39,9 +54,12 @@ internal readonly record struct JsonViolation(
         _ => type.Kind.Lower(),
     };
 
+    private int MapOf(JsonTokens tokens) =>
+        tokens[Token].Type == JsonTokenType.PropertyName ? tokens[Token].Parent : Token;
+
     private string FirstMissing(HashSet<string> names, JsonTokens tokens)
     {
-        int map = tokens[Token].Type == JsonTokenType.PropertyName ? tokens[Token].Parent : Token;
+        int map = MapOf(tokens);
         HashSet<string> present = [];
         for (int name = map + 1; name < tokens[map].Next; name = tokens[name + 1].Next)
         {

@@ -62,7 +62,7 @@ internal sealed class ParsedJsonSchema : ParsedSchema
     {
         if (_payload.CheckLeniently(value.Raw(), limit, isUserInput: true) is { } error)
         {
-            throw new FormatException(error);
+            throw new MisfitException(error);
         }
 
         JsonOutput compact = new(value.Raw().Length);

@@ -16,6 +16,8 @@ internal sealed class FieldPath
 
     public void Leave() => _names.RemoveAt(_names.Count - 1);
 
+    public IReadOnlyList<string> Names => _names;
+
     public int Depth => _names.Count;
 
     /// <summary>Returns to an earlier <see cref="Depth"/> after an error.</summary>

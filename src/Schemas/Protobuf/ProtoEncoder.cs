@@ -27,7 +27,7 @@ internal sealed class ProtoEncoder(ProtoPool pool, WorkLimit limit, bool keepsDe
         }
         catch (FormatException error) when (_path.IsCauseOf(error))
         {
-            throw _path.Explain(error);
+            throw new MisfitException(new(_path.Explain(error).Message, [.. _path.Names]));
         }
 
         output.Write(_output.Written);

@@ -40,7 +40,7 @@ public sealed class AvroTimeTests
     {
         var schema = SampleSchemas.Parse("AVRO", "{'type':'long','logicalType':'timestamp-millis'}");
 
-        Exception error = Assert.Throws<FormatException>(() => SampleSchemas.Encode(schema, $"\"{text}\""));
+        Exception error = Assert.ThrowsAny<FormatException>(() => SampleSchemas.Encode(schema, $"\"{text}\""));
 
         Assert.Contains(cause, error.Message);
     }

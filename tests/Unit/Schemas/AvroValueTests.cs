@@ -161,7 +161,7 @@ public sealed class AvroValueTests
     [InlineData(Events, "{'id':7}", "fits both Paid and Cancelled")]
     public void Encode_ValueThatWouldChange_NamesTheField(string type, string given, string cause)
     {
-        string message = Assert.Throws<FormatException>(() => Encode(InField(type), Field(given))).Message;
+        string message = Assert.ThrowsAny<FormatException>(() => Encode(InField(type), Field(given))).Message;
 
         Assert.StartsWith("field v", message);
         Assert.Contains(cause, message);

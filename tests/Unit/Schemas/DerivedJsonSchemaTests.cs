@@ -66,7 +66,7 @@ public sealed class DerivedJsonSchemaTests
     [InlineData("""{"Id":"1","Other":1}""")]
     [InlineData("{}")]
     public void Schema_WithRespectedAnnotations_RejectsWhatIsNeverWritten(string json) =>
-        Assert.Throws<FormatException>(() => SampleSchemas.Encode(Of<Plain>(), json));
+        Assert.ThrowsAny<FormatException>(() => SampleSchemas.Encode(Of<Plain>(), json));
 
     private static ParsedSchema Parse(SchemaDefinition schema) => SchemaLanguages.Parse("JSON", schema.Text, [], true);
 

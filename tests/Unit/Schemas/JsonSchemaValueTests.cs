@@ -165,7 +165,7 @@ public sealed class JsonSchemaValueTests
         ParsedSchema schema = Parse("JSON", $"{{'properties':{{'v':{rule}}}}}");
         static string Field(string value) => $"{{'v':{value}}}".Replace('\'', '"');
 
-        string message = Assert.Throws<FormatException>(() => Encode(schema, Field(wrong))).Message;
+        string message = Assert.ThrowsAny<FormatException>(() => Encode(schema, Field(wrong))).Message;
 
         Assert.Equal(Field(right), schema.Decode(Encode(schema, Field(right)), []));
         Assert.StartsWith("property v: ", message);

@@ -33,7 +33,7 @@ public sealed class SchemaLanguageTests
     [InlineData("PROTOBUF", "4000000000", "5000000000", "field p")]
     [InlineData("PROTOBUF", "\"-5\"", "null", "n is missing")]
     public void Encode_InvalidValue_NamesTheCause(string type, string right, string wrong, string cause) =>
-        Assert.Contains(cause, Assert.Throws<FormatException>(() =>
+        Assert.Contains(cause, Assert.ThrowsAny<FormatException>(() =>
             Encode(Parse(type, ByType[type].Schema), ByType[type].Value.Replace(right, wrong))).Message);
 
     [Fact]
@@ -103,7 +103,7 @@ public sealed class SchemaLanguageTests
         ParsedSchema schema = Parse("JSON", $"{{'pattern':{JsonText.Print(pattern)}}}");
 
         Assert.NotEmpty(Encode(schema, JsonText.Print(right)));
-        Assert.Throws<FormatException>(() => Encode(schema, JsonText.Print(wrong)));
+        Assert.ThrowsAny<FormatException>(() => Encode(schema, JsonText.Print(wrong)));
     }
 
     [Fact]

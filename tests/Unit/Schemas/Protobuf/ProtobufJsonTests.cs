@@ -130,7 +130,7 @@ public sealed class ProtobufJsonTests
     [InlineData("@Any", "{'@type':'t/Missing'}")]
     public void Value_ThatWouldChange_FailsAndNamesTheField(string type, string given) => Assert.Contains(
         "field my_field",
-        Assert.Throws<FormatException>(() => Encode(SchemaOf(type), Json($"{{'my_field':{given}}}"))).Message);
+        Assert.ThrowsAny<FormatException>(() => Encode(SchemaOf(type), Json($"{{'my_field':{given}}}"))).Message);
 
     [Theory]
     [InlineData("message M { optional E e = 1; } enum E { A = 1; }", "{'e':2}", "field e")]
@@ -143,7 +143,7 @@ public sealed class ProtobufJsonTests
     [InlineData("message M { optional bool a = 0; }", "{'a':true}", "field a")]
     [InlineData("message M { optional bool a = 536870913; }", "{'a':true}", "field a")]
     public void Value_AgainstARuleOfTheSchema_IsRefused(string schema, string json, string cause) => Assert.Contains(
-        cause, Assert.Throws<FormatException>(() => Encode(Parse("PROTOBUF", schema), Json(json))).Message);
+        cause, Assert.ThrowsAny<FormatException>(() => Encode(Parse("PROTOBUF", schema), Json(json))).Message);
 
     [Theory]
     [InlineData("repeated int32 a = 1;", "0801 0A020203 1001 0804", "{'a':[1,2,3,4],'@unknown':'EAE='}")]

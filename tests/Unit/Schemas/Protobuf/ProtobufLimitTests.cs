@@ -47,7 +47,7 @@ public sealed class ProtobufLimitTests
         byte[] deepest = Encode(_schema, Nested(127));
 
         Assert.Equal(Nested(127), _schema.Decode(deepest, [0]));
-        Assert.Throws<FormatException>(() => Encode(_schema, $"{{\"next\":{Nested(127)}}}"));
+        Assert.ThrowsAny<FormatException>(() => Encode(_schema, $"{{\"next\":{Nested(127)}}}"));
         Assert.Throws<FormatException>(() => _schema.Decode(Repeat([0x2B]), [0]));
     }
 

@@ -73,7 +73,7 @@ internal sealed class NewestRecords
         if (TopicForm.FormOf(record.Value, SchemaIdHeader.Of(record, isKey: false)) is { } value)
         {
             _values.Add(value);
-            _objects += record.Value is [(byte)'{', ..] ? 1 : 0;
+            _objects += RecordInput.BeginsObject(record.Value) ? 1 : 0;
         }
     }
 

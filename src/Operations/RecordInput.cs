@@ -34,6 +34,11 @@ internal static class RecordInput
     public static PartForm? FormOf(ReadOnlyMemory<byte>? part, IEnumerable<RecordHeader>? headers, bool isKey) =>
         TopicForm.FormOf(part.GetValueOrDefault().Span, IdHeaderOf(headers, isKey));
 
+    /// <summary>True if a text begins as a JSON object does, with a name in double quotes.</summary>
+    public static bool BeginsObject(ReadOnlySpan<byte> text) =>
+        text.TrimStart(" \t\r\n"u8) is [(byte)'{', .. var rest]
+        && rest.TrimStart(" \t\r\n"u8) is [] or [(byte)'"' or (byte)'}', ..];
+
     /// <summary>Returns the warning for a tombstone in a topic that is not compacted.</summary>
     public static string IdleTombstoneWarning(string topic) =>
         $"Topic '{topic}' is not compacted, so the old values of the key stay until its retention deletes them. "

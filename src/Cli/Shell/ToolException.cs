@@ -4,8 +4,9 @@ using KRaftSharp.Protocol;
 namespace KRaftSharp.Cli;
 
 /// <summary>A command failure with a hint for the user.</summary>
-internal sealed class ToolException(string message, string hint, ErrorCode error = ErrorCode.None)
-    : Exception(message)
+internal sealed class ToolException(
+    string message, string hint, ErrorCode error = ErrorCode.None, Exception? cause = null)
+    : Exception(message, cause)
 {
     public string Hint => hint;
 

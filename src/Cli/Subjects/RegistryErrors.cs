@@ -19,6 +19,10 @@ internal static class RegistryErrors
         _ => HintOnReference(error.Message) is { } hint ? new(error.Message, hint) : null,
     };
 
+    /// <summary>True if a registry has not responded, or cannot serve now. False for a refusal.</summary>
+    public static bool IsOutage(Exception? error) =>
+        error is SchemaRegistryException { IsTransient: true, Status: null or 429 or >= 500 };
+
     /// <summary>Returns null unless the error is that a schema uses a type from another file.</summary>
     public static string? HintOnReference(string message) =>
         message.Contains("not among the references", StringComparison.Ordinal)

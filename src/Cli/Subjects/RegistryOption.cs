@@ -13,6 +13,9 @@ internal sealed class RegistryOption
     private const int UsualPort = 8081;
     private const string AdminPath = "/v1/schema-registry";
 
+    private static readonly string[] OwnKeys = [OwnConfigs.RegistryListeners, OwnConfigs.RegistryOptionalListeners];
+    private static readonly string[] AdminKeys = [OwnConfigs.AdminAdvertised, OwnConfigs.AdminListeners];
+
     public Option<string?> Url { get; } = new("--registry")
     {
         Description = "Schema registry URLs, comma-separated (or KRAFTSHARP_REGISTRY; default: that of the cluster)",
@@ -29,6 +32,20 @@ internal sealed class RegistryOption
     public string? GivenUrls(ToolContext context) => context.Value(Url) ?? context.Profile?.Registry
         ?? context.Config(warns: false).ForRegistry()["url"] ?? context.Variable(ClusterOptions.RegistryVariable);
 
+    /// <summary>True if the user or a broker gives an address at which a registry should be. Apache Kafka gives none,
+    /// and neither does a broker to a user who may not read its settings.</summary>
+    public async Task<bool> HasAddressAsync(ToolContext context, CancellationToken cancellation)
+    {
+        if (GivenUrls(context) is not null)
+        {
+            return true;
+        }
+
+        await using KafkaAdmin admin = context.Admin(warns: false);
+        return await AdminEndpoints.ReadListenersAsync(context, admin, [.. OwnKeys, .. AdminKeys], cancellation)
+            .AnyAsync(broker => broker.Urls is [_, ..], cancellation);
+    }
+
     // Checks the cluster id of each registry that the brokers' configs name. Such an address can lead to another
     // program, if that program took the port first, or if the broker runs in a container.
     private static async Task<string> DiscoverAsync(ToolContext context, CancellationToken cancellation)
@@ -36,6 +53,7 @@ internal sealed class RegistryOption
         await using KafkaAdmin admin = context.Admin(warns: false);
         string cluster = (await admin.Cluster.DescribeAsync(cancellation: cancellation)).ClusterId;
         List<string> failures = [];
+        List<SchemaRegistryException> errors = [];
         string hint = "give its address with --registry URL; a node serves it on schema.registry.listeners, and at "
             + $"the path {AdminPath} of its console";
         await foreach (Uri url in CandidatesAsync(context, admin, cancellation).Distinct())
@@ -54,12 +72,15 @@ internal sealed class RegistryOption
             catch (SchemaRegistryException error)
             {
                 failures.Add(error.ErrorCode == 0 ? error.Message : $"{url.Authority}: {error.Message}");
-                hint = error.ErrorCode is 401 or 403 ? RegistryErrors.Explain(error)!.Hint : hint;
+                errors.Add(error);
             }
         }
 
+        SchemaRegistryException? denial = errors.FindLast(error => error.ErrorCode is 401 or 403);
         throw new ToolException(
-            string.Join("; ", failures.Prepend($"found no schema registry of cluster {cluster}")), hint);
+            string.Join("; ", failures.Prepend($"found no schema registry of cluster {cluster}")),
+            denial is null ? hint : RegistryErrors.Explain(denial)!.Hint,
+            cause: denial ?? errors.Find(RegistryErrors.IsOutage));
     }
 
     // A node without a listener for the registry still serves it on its admin endpoint.
@@ -67,7 +88,7 @@ internal sealed class RegistryOption
         ToolContext context, KafkaAdmin admin, [EnumeratorCancellation] CancellationToken cancellation)
     {
         await foreach ((BrokerNode broker, _, Uri[]? urls) in AdminEndpoints.ReadListenersAsync(
-            context, admin, [OwnConfigs.RegistryListeners, OwnConfigs.RegistryOptionalListeners], cancellation))
+            context, admin, OwnKeys, cancellation))
         {
             foreach (Uri url in urls ?? [new UriBuilder("http", broker.Host, UsualPort).Uri])
             {
@@ -76,7 +97,7 @@ internal sealed class RegistryOption
         }
 
         await foreach ((_, _, Uri[]? urls) in AdminEndpoints.ReadListenersAsync(
-            context, admin, [OwnConfigs.AdminAdvertised, OwnConfigs.AdminListeners], cancellation))
+            context, admin, AdminKeys, cancellation))
         {
             foreach (Uri url in urls ?? [])
             {

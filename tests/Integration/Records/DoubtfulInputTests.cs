@@ -78,15 +78,111 @@ public sealed class DoubtfulInputTests(RecordsNode node) : IDisposable
         await ProduceAsync("", """{"id":1}""");
 
         await RefuseAsync("", Items, "jq -c '.[]'");
-        await ProduceAsync(" -f string", Items);
+        await ProduceAsync(" --whole", Items);
         await ProduceAsync("", Items);
 
         Assert.Equal(3, (await ValuesAsync()).Length);
     }
 
+    [Fact]
+    public async Task Array_InAJsonFile_IsRefusedUntilTheTopicHasSuchValues()
+    {
+        await node.DoAsync($"topics create {_topic}");
+        string file = $" --file {await WriteAsync("export.json", """[{"id":2},{"id":3}]""")}";
+
+        await RefuseAsync(file, "", "jq -c '.[]'");
+        await ProduceAsync($"{file} -f string", "");
+        await ProduceAsync(file, "");
+
+        Assert.Equal(2, (await ValuesAsync()).Length);
+    }
+
+    [Theory]
+    [InlineData("'{\"id\":2}' ")]
+    [InlineData("\"{\\\"id\\\":2}\"")]
+    [InlineData("{'id': 2}")]
+    [InlineData("{id:2}")]
+    public async Task Object_WithWrongQuotes_IsRefusedOnlyAmongJsonObjects(string line)
+    {
+        await ProduceAsync("", """{"id":1}""");
+
+        await RefuseAsync("", line, "double quotes");
+        await ProduceAsync(" -f string", line);
+        await ProduceAsync("", line);
+
+        Assert.Equal(["""{"id":1}""", line, line], await ValuesAsync());
+    }
+
+    [Theory]
+    [InlineData("", "\0\0\0\0\u0001\u0002\nabcde\n")]
+    [InlineData("", "\0\0\0\0\u0001\u0002\n\n")]
+    [InlineData("", "\0\0\0\0\u0001\n\n\0\0\0\0\u0001\u0002\n")]
+    [InlineData(" -k :", "a:\0\0\0\0\u0001\u0002\nab:de\n")]
+    public async Task BinaryValue_ThatANewlineHasCut_IsRefused(string options, string input)
+    {
+        await node.DoAsync($"topics create {_topic}");
+
+        await RefuseAsync(options, input, "line 1: the value has a schema id but the next line has none");
+    }
+
+    [Theory]
+    [InlineData("", "\0\0\0\0\u0001\u0002\n\0\0\0\0\u0001\u0004\n")]
+    [InlineData(" -k :", "a:\0\0\0\0\u0001\u0002\nb:\0\0\0\0\u0001\u0004")]
+    public async Task BinaryValues_WithoutANewline_AreSent(string options, string input)
+    {
+        await ProduceAsync(options, input);
+
+        Assert.Equal(["\0\0\0\0\u0001\u0002", "\0\0\0\0\u0001\u0004"], await ValuesAsync());
+    }
+
+    [Theory]
+    [InlineData(" -k alice", "with --key,")]
+    [InlineData(" -f orders.txt", "--file")]
+    [InlineData(" -f tsv", "csv also reads")]
+    [InlineData(" -f jsonl", "leave out --format")]
+    public async Task Option_AsAnotherToolHasIt_GetsAPointer(string options, string hint)
+    {
+        await node.DoAsync($"topics create {_topic}");
+
+        await RefuseAsync(options, "tea", hint);
+    }
+
+    [Fact]
+    public async Task EmptyValue_ForACompactedTopic_IsRefusedOnlyAmongOtherValues()
+    {
+        await node.DoAsync($"topics create {_topic} -p 1 -c cleanup.policy=compact");
+        await ProduceAsync(" -k :", "bob:");
+        await ProduceAsync(" -k :", "alice:1");
+
+        await RefuseAsync(" -k :", "alice:", "--tombstone");
+        await ProduceAsync(" -k : -f string", "alice:");
+    }
+
+    [Theory]
+    [InlineData("", "--format string")]
+    [InlineData(" -f string --key a", "--key-format string")]
+    public async Task Text_ForAnEmptyTopicWhileTheRegistryIsDown_NeedsItsForm(string options, string remedy)
+    {
+        await node.DoAsync($"topics create {_topic} -p 1");
+        options += $" --registry http://127.0.0.1:{TestServer.FreePort()}";
+
+        await RefuseAsync(options, "tea", $"as in {remedy}");
+        await ProduceAsync($"{options} {remedy}", "tea");
+        await ProduceAsync(options, "tea");
+    }
+
+    [Fact]
+    public async Task Text_ForAnEmptyTopicAtAnAddressWithoutARegistry_IsSent()
+    {
+        await ProduceAsync($" --registry {node.AdminAddress}none", "tea");
+
+        Assert.Equal(["tea"], await ValuesAsync());
+    }
+
     [Theory]
     [InlineData(SchemaType.Avro, Avro, "")]
     [InlineData(SchemaType.Protobuf, Proto, " --message Order")]
+    [InlineData(SchemaType.Json, "{'properties':{'k':{},'id':{'type':'integer','maximum':9}}}", "")]
     public async Task Table_WithANumberOutOfRange_NamesItsColumn(SchemaType type, string schema, string options)
     {
         await node.DoAsync($"topics create {_topic}");

@@ -1,6 +1,7 @@
 using System.Text;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Protocol;
+using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Testing;
 using KRaftSharp.Tests.Integration.Tool;
 
@@ -55,6 +56,48 @@ public sealed class MissedCheckTests
         using IDisposable denied = cluster.Faults.Fail(ApiKey.ListOffsets, ErrorCode.TopicAuthorizationFailed);
 
         ToolRun run = await RunAsync(cluster, "produce prices --key bob --timeout-ms 2m", "new");
+
+        Assert.True(run.Code == 0, run.Error);
+    }
+
+    [Fact]
+    public async Task Produce_AdvertisedRegistryIsDown_WritesOnlyWhileTheClusterHasNoSchemas()
+    {
+        await using KafkaTestCluster cluster = await KafkaTestCluster.StartAsync(new TestClusterOptions
+        {
+            Properties = new Dictionary<string, string>
+            {
+                [OwnConfigs.AdminListeners] = "http://127.0.0.1:0",
+                [OwnConfigs.AdminAdvertised] = $"http://127.0.0.1:{TestServer.FreePort()}",
+            },
+        });
+        Assert.Equal(0, (await RunAsync(cluster, "produce first", "tea")).Code);
+        await cluster.CreateTopicAsync("_schemas");
+        await cluster.CreateTopicAsync("orders");
+
+        ToolRun run = await RunAsync(cluster, "produce orders", "tea");
+
+        Assert.Contains("the schema registry gave no answer", run.Error);
+        Assert.Empty(await cluster.ReadAllAsync("orders"));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Produce_SearchForTheRegistryIsSlow_WaitsOnlyForOneWithAnAddress(bool hasAddress)
+    {
+        await using KafkaTestCluster cluster = await KafkaTestCluster.StartAsync(new TestClusterOptions
+        {
+            Properties = new Dictionary<string, string>
+            {
+                [OwnConfigs.AdminListeners] = hasAddress ? $"http://127.0.0.1:{TestServer.FreePort()}" : "",
+            },
+        });
+        await cluster.CreateTopicAsync("_schemas");
+        TimeSpan delay = hasAddress ? TimeSpan.FromSeconds(4) : TimeSpan.FromHours(1);
+        using IDisposable slow = cluster.Faults.Delay(ApiKey.DescribeConfigs, delay, times: 1);
+
+        ToolRun run = await RunAsync(cluster, "produce orders", "tea");
 
         Assert.True(run.Code == 0, run.Error);
     }

@@ -9,7 +9,8 @@ namespace KRaftSharp.Tests.Unit.Cli;
 internal static class CsvInput
 {
     public static List<(string? Key, string Value)> Read(
-        byte[] bytes, ProduceRequest request, FieldType fields, List<string> warnings)
+        byte[] bytes, ProduceRequest request, FieldType fields, List<string> warnings,
+        Action<ReadOnlyMemory<byte>>? encode = null)
     {
         ReadingPass pass = new(request, new() { Topic = "t" }, warnings.Add);
         using CsvRecords csv = new(new(new MemoryStream(bytes), request.Encoding), pass) { Fields = fields };
@@ -20,11 +21,12 @@ internal static class CsvInput
             {
                 string? key = record.Key is { } given ? Encoding.UTF8.GetString(given.Span) : null;
                 records.Add((key, Encoding.UTF8.GetString(record.Value!.Value.Span)));
+                encode?.Invoke(record.Value.Value);
             }
         }
         catch (FormatException error)
         {
-            throw new FormatException(csv.Describe(error.Message));
+            throw new FormatException(csv.Describe(error));
         }
 
         return records;

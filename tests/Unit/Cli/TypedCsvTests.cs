@@ -174,16 +174,36 @@ public sealed class TypedCsvTests
             "column 'b'", Refusal(Json("{'properties':{'a':{}},'additionalProperties':false}"), "a,b\n1,2"));
     }
 
+    [Theory]
+    [InlineData("n,Unit Price\n1,0", "line 2: column 2 (Unit Price): property unit-price: 0 violates 'minimum'")]
+    [InlineData("Unit Price,to.zip\n1,x", "line 2: column 2 (to.zip): property to: property zip: ")]
+    [InlineData("tags,n\n[0],1", "line 2: column 1 (tags): property tags: item 0: ")]
+    [InlineData("n,Unit Price,to.zip\n1,,7", "line 2: column 2 (Unit Price): property to: property unit-price")]
+    [InlineData("tags\n[1]", "line 2: an object violates 'minProperties'")]
+    public void JsonSchema_CellBreaksARule_IsRefusedWithItsColumn(string text, string expected)
+    {
+        ParsedSchema schema = Json("{'minProperties':2,'dependencies':{'to':['unit-price']},'properties':{"
+            + "'n':{'type':'integer'},'unit-price':{'type':'number','minimum':1},"
+            + "'tags':{'type':'array','items':{'minimum':1}},"
+            + "'to':{'type':'object','properties':{'zip':{'type':'string','pattern':'^[0-9]$'}}}}}");
+
+        Assert.StartsWith(expected, Refusal(schema, text));
+    }
+
+    [Fact]
+    public void Avro_NestedCellOutOfRange_IsRefusedWithItsColumn() => Assert.StartsWith(
+        "line 2: column 2 (v.zip): ", Refusal(Avro($"['null',{Address}]"), "id,v.zip\n1,3000000000"));
+
     [Fact]
     public void Json_WithUnixSecondsInATimestamp_IsRefused() => Assert.Contains(
         "field v: 1769850000 looks like Unix seconds",
-        Assert.Throws<FormatException>(() => new ValueSchema(Avro($"['null',{Millis}]"), 1, null)
+        Assert.Throws<MisfitException>(() => new ValueSchema(Avro($"['null',{Millis}]"), 1, null)
             .Encode("""{"id":1,"v":1769850000}"""u8.ToArray())).Message);
 
     [Fact]
     public void Json_WithATimeThatIsInTheYear10000_IsRefused() => Assert.Contains(
         "outside the years",
-        Assert.Throws<FormatException>(() => new ValueSchema(Avro(Millis), 1, null)
+        Assert.Throws<MisfitException>(() => new ValueSchema(Avro(Millis), 1, null)
             .Encode("""{"id":1,"v":"9999-12-31T23:59-05:00"}"""u8.ToArray())).Message);
 
     [Fact]
@@ -213,12 +233,8 @@ public sealed class TypedCsvTests
         ValueSchema schema = new(parsed, 1, null);
         ProduceRequest request = new() { Topic = "t", KeyField = key, Csv = layout ?? new() };
         JsonOutput json = new();
-        foreach ((_, string value) in CsvInput.Read(Encoding.UTF8.GetBytes(text), request, schema.Fields, []))
-        {
-            ReadOnlyMemory<byte> stored = schema.Encode(Encoding.UTF8.GetBytes(value));
-            SchemaCodec.Decode(parsed, stored.Span, [], json, withDefaults: false, withDates: true);
-        }
-
+        CsvInput.Read(Encoding.UTF8.GetBytes(text), request, schema.Fields, [], value =>
+            SchemaCodec.Decode(parsed, schema.Encode(value).Span, [], json, withDefaults: false, withDates: true));
         return json.ToString().Replace('"', '\'');
     }
 }

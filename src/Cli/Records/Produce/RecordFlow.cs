@@ -104,7 +104,7 @@ internal sealed class RecordFlow(
             }
             catch (Exception error) when (error is FormatException or ArgumentException && reader.Line > 0)
             {
-                string message = reader.Describe(PlainErrors.Of(error));
+                string message = reader.Describe(error);
                 if (!pass.IsTyped)
                 {
                     throw new FormatException(message, error);

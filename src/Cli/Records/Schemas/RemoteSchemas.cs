@@ -3,6 +3,7 @@ using KRaftSharp.Cli.Subjects;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Client.SchemaRegistry;
+using KRaftSharp.Protocol;
 using KRaftSharp.Quorum.Topics;
 using KRaftSharp.Registry.State;
 using KRaftSharp.Schemas;
@@ -43,6 +44,9 @@ internal sealed record LoadedSchema(RegisteredSchema Registered, ParsedSchema Pa
 internal readonly record struct TopicSubject(string Name, bool IsKnown, SchemaType? Type)
 {
     public bool Exists => Type is not null;
+
+    /// <summary>True if it is unknown because of an outage, and not because of a refusal.</summary>
+    public bool IsLate { get; init; }
 }
 
 /// <summary>The schemas that a command needs for its records. It connects to the registry at the first need, and caches
@@ -123,23 +127,21 @@ internal sealed class RemoteSchemas(ToolContext context, RegistryOption option, 
     public Task<string?> SubjectNameAsync(string topic, bool isKey, string? typeName = null) =>
         AskAsync(topic, isKey, typeName is null ? "" : $"type={Uri.EscapeDataString(typeName)}");
 
-    /// <summary>Looks for the subject of a topic's keys or values, for a limited time.</summary>
-    public async Task<TopicSubject> SubjectAsync(string topic, bool isKey)
+    /// <summary>Looks for the subject of a topic's keys or values, for a short time.</summary>
+    public Task<TopicSubject> SubjectAsync(string topic, bool isKey) =>
+        SubjectAsync(topic, isKey, context.DetailTimeout);
+
+    /// <summary>Looks again, and with patience, for a subject that an outage has hidden. Returns null if the outage
+    /// lasts. A registry at an unknown address has no outage, because no wait would help.</summary>
+    public async Task<TopicSubject?> CompleteAsync(TopicSubject first, string topic, bool isKey)
     {
-        TopicSubject none = new(SubjectNames.OfTopic(topic, isKey), IsKnown: true, Type: null);
-        try
+        if (!first.IsLate || !await option.HasAddressAsync(context, cancellation))
         {
-            return await LookAsync().WaitAsync(context.DetailTimeout, cancellation);
-        }
-        catch (Exception error) when (IsFailure(error) || error is TimeoutException or ArgumentException)
-        {
-            return none with { IsKnown = false };
+            return first;
         }
 
-        async Task<TopicSubject> LookAsync() =>
-            await IsExpectedAsync() && await SubjectNameAsync(topic, isKey) is { } name
-                ? none with { Name = name, Type = (await LatestAsync(name))?.Schema.Type }
-                : none;
+        TimeSpan left = HttpLogin.TimeoutOf(context.Config(warns: false)) - context.DetailTimeout;
+        return left > TimeSpan.Zero && await SubjectAsync(topic, isKey, left) is { IsLate: false } found ? found : null;
     }
 
     /// <summary>Returns true if the registry confirms that a schema is a version of a subject.</summary>
@@ -157,6 +159,26 @@ internal sealed class RemoteSchemas(ToolContext context, RegistryOption option, 
     }
 
     public void Dispose() => _registry?.Dispose();
+
+    private async Task<TopicSubject> SubjectAsync(string topic, bool isKey, TimeSpan timeout)
+    {
+        TopicSubject none = new(SubjectNames.OfTopic(topic, isKey), IsKnown: true, Type: null);
+        try
+        {
+            return await LookAsync().WaitAsync(timeout, cancellation);
+        }
+        catch (Exception error) when (IsFailure(error) || error is TimeoutException or ArgumentException)
+        {
+            bool isLate = error is TimeoutException or KafkaException { IsRetriable: true }
+                || ErrorJudge.CausesOf(error).Any(RegistryErrors.IsOutage);
+            return none with { IsKnown = false, IsLate = isLate };
+        }
+
+        async Task<TopicSubject> LookAsync() =>
+            await IsExpectedAsync() && await SubjectNameAsync(topic, isKey) is { } name
+                ? none with { Name = name, Type = (await LatestAsync(name))?.Schema.Type }
+                : none;
+    }
 
     private async Task<bool> LookForRegistryAsync()
     {

@@ -1,5 +1,4 @@
 using System.Text;
-using System.Text.RegularExpressions;
 using KRaftSharp.Cli.Input;
 using KRaftSharp.Cli.Records.Produce.Options;
 using KRaftSharp.Schemas.Tables;
@@ -22,7 +21,7 @@ internal sealed record TableColumn(int Index, string Name)
 /// <summary>Writes the rows of a table as JSON objects, with the types of a schema.</summary>
 /// <remarks>Without a schema every cell stays a string, because the file does not say whether 007 or 1.200 is a number.
 /// </remarks>
-internal sealed partial class RowWriter
+internal sealed class RowWriter
 {
     private readonly JsonOutput _json = new();
     private readonly CellWriter _cells;
@@ -50,25 +49,22 @@ internal sealed partial class RowWriter
         return _json.Written;
     }
 
-    /// <summary>Adds the column to an error of the schema's encoder, which begins with the path of a field.</summary>
-    public string AddColumn(string error)
+    /// <summary>Returns the column whose cell holds the value of a field, or null.</summary>
+    /// <param name="path">The names of the fields from the row down to that field.</param>
+    public TableColumn? ColumnAt(IEnumerable<string> path)
     {
         Field? field = _root;
-        foreach (string name in FieldPath().Match(error).Groups["name"].Captures.Select(capture => capture.Value))
+        foreach (string name in path)
         {
             field = field?.Children.GetValueOrDefault(name);
             if (field?.Column is { } column)
             {
-                return $"{column.Place}: {error}";
+                return column;
             }
         }
 
-        return error;
+        return null;
     }
-
-    // Avro gives a path as "field a: field b:", and Protobuf as "field a.b:".
-    [GeneratedRegex(@"\Afield (?<name>\w+)(?:(?:\.|: field )(?<name>\w+))*:")]
-    private static partial Regex FieldPath();
 
     private static void Bind(Field record, string path, TableColumn column)
     {

@@ -47,7 +47,8 @@ internal sealed class ValueSchema(ParsedSchema parsed, int id, string? message)
         {
             string[] names = ((ParsedProtobuf)parsed).MessageNames;
             throw new FormatException($"{error.Message}; {names[0]} is the schema's first message; choose another "
-                + $"with --message {Array.Find(names, name => Fits(json, name)) ?? string.Join(" or ", names[1..])}");
+                + $"with --message {Array.Find(names, name => Fits(json, name)) ?? string.Join(" or ", names[1..])}",
+                error);
         }
     }
 

@@ -33,9 +33,17 @@ internal static class RecordEncodings
         int index = Array.IndexOf(Names, text.ToLowerInvariant());
         if (index < 0)
         {
-            argument.AddError($"--format must be one of {string.Join(", ", Names)}, not '{text}'");
+            argument.AddError($"--format must be one of {string.Join(", ", Names)}, not '{text}'{AdviceFor(text)}");
         }
 
         return (RecordEncoding)index;
     }
+
+    private static string AdviceFor(string guess) => guess.ToLowerInvariant() switch
+    {
+        "tsv" => "; csv also reads a table with tabs",
+        "jsonl" or "ndjson" => "; to send each line as a value, leave out --format",
+        _ when Path.HasExtension(guess) => "; give a file with --file or -F",
+        _ => "",
+    };
 }

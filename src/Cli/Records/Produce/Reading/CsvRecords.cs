@@ -3,6 +3,8 @@ using KRaftSharp.Cli.Input;
 using KRaftSharp.Cli.Records.Produce.Encoders;
 using KRaftSharp.Cli.Records.Produce.Options;
 using KRaftSharp.Client.Producer;
+using KRaftSharp.Protocol;
+using KRaftSharp.Schemas.Core;
 using KRaftSharp.Schemas.Tables;
 
 namespace KRaftSharp.Cli.Records.Produce.Reading;
@@ -49,7 +51,11 @@ internal sealed class CsvRecords(CsvText text, ReadingPass pass) : IRecordReader
         }
     }
 
-    public string Describe(string error) => $"line {Line}: {_values?.AddColumn(error) ?? error}";
+    public string Describe(Exception error) =>
+        ErrorJudge.CausesOf(error).OfType<MisfitException>().FirstOrDefault() is { } misfit
+        && _values?.ColumnAt(misfit.Path) is { } column
+            ? $"line {Line}: {column.Place}: {error.Message}"
+            : $"line {Line}: {PlainErrors.Of(error)}";
 
     public void Dispose() => text.Dispose();
 

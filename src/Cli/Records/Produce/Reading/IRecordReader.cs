@@ -15,7 +15,7 @@ internal interface IRecordReader : IDisposable
     ValueTask<ProducerRecord?> ReadAsync(CancellationToken cancellation);
 
     /// <summary>Adds the place of the last record to the message of its error.</summary>
-    string Describe(string error);
+    string Describe(Exception error);
 }
 
 /// <summary>The facts for one reading of the input.</summary>

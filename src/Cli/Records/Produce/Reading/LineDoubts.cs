@@ -20,10 +20,6 @@ internal sealed class LineDoubts(ReadingPass pass)
 
     public static bool IsNamedJson(ProduceRequest request) => request.Extension is ".jsonl" or ".ndjson";
 
-    public static bool BeginsObject(ReadOnlySpan<byte> text) =>
-        text.TrimStart(" \t"u8) is [(byte)'{', .. var rest]
-        && rest.TrimStart(" \t"u8) is [] or [(byte)'"' or (byte)'}', ..];
-
     /// <summary>Refuses the first bytes of gzip, and of the formats of Excel and LibreOffice: a ZIP file or a compound
     /// file.</summary>
     public static void RefusePacked(ReadOnlySpan<byte> start)
@@ -63,6 +59,20 @@ internal sealed class LineDoubts(ReadingPass pass)
         }
     }
 
+    /// <summary>True for a binary value with a schema id, as <c>consume</c> prints it into a pipe. Any of its bytes can
+    /// be a newline, which ends the line too early.</summary>
+    public bool MayBeCut(ReadOnlySpan<byte> value) => !pass.IsChecked && value is [0, ..] && HasSchemaId(value);
+
+    /// <summary>Refuses the line after one that <see cref="MayBeCut"/>, unless it begins a value of its own.</summary>
+    public void RefuseRest(ReadOnlySpan<byte> nextValue)
+    {
+        if (!HasSchemaId(nextValue) && !RecordInput.BeginsObject(nextValue))
+        {
+            throw new FormatException("the value has a schema id but the next line has none, so a newline byte has cut "
+                + $"it; to copy records, give --format json to both consume and produce; {AsItIs}");
+        }
+    }
+
     /// <exception cref="ToolException">The first line shows that the input has another format.</exception>
     /// <exception cref="FormatException">The line is damaged.</exception>
     public void Check(ReadOnlySpan<byte> line, ReadOnlySpan<byte> value, bool isFirst)
@@ -70,7 +80,7 @@ internal sealed class LineDoubts(ReadingPass pass)
         if (isFirst)
         {
             CheckFirst(line, value);
-            IsJsonLines = BeginsObject(value);
+            IsJsonLines = RecordInput.BeginsObject(value);
         }
 
         // From a pipe, a validated topic refuses a bad line by itself, and accepts the following ones.
@@ -79,7 +89,7 @@ internal sealed class LineDoubts(ReadingPass pass)
             return;
         }
 
-        bool isJson = _isNamedJson ? !value.IsEmpty : IsJsonLines && BeginsObject(value);
+        bool isJson = _isNamedJson ? !value.IsEmpty : IsJsonLines && RecordInput.BeginsObject(value);
         if ((isJson || pass.IsFile) && !Utf8.IsValid(line) && !HasSchemaId(value))
         {
             throw new FormatException($"the text is not UTF-8; {TextFile.EncodingHint}; {AsItIs}");
@@ -135,7 +145,7 @@ internal sealed class LineDoubts(ReadingPass pass)
                 $"{TextFile.EncodingHint}; --whole sends the input as one record, and {AsItIs}");
         }
 
-        if (pass.Request.KeyField is null && BeginsObject(line) && JsonParser.IsPrinted(line))
+        if (pass.Request.KeyField is null && RecordInput.BeginsObject(line) && JsonParser.IsPrinted(line))
         {
             throw new ToolException(
                 "the input is a dump of records, and each would become a value together with its topic and offset",

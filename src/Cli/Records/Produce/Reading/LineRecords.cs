@@ -1,14 +1,15 @@
 using KRaftSharp.Cli.Input;
 using KRaftSharp.Cli.Records.Produce.Options;
 using KRaftSharp.Client.Producer;
+using KRaftSharp.Operations;
 
 namespace KRaftSharp.Cli.Records.Produce.Reading;
 
 /// <summary>Reads each line of the input as a record.</summary>
 internal sealed class LineRecords(LineReader lines, RecordParser parser, ReadingPass pass) : IRecordReader
 {
-    // A live pipe can bring its second line hours after the first, which must not wait that long.
-    private static readonly TimeSpan SecondLineWait = TimeSpan.FromSeconds(1);
+    // A live pipe can bring a line hours after the previous one, which must not wait that long.
+    private static readonly TimeSpan NextLineWait = TimeSpan.FromSeconds(1);
 
     private readonly LineDoubts? _doubts = pass.Request.Format is null ? new(pass) : null;
 
@@ -47,13 +48,18 @@ internal sealed class LineRecords(LineReader lines, RecordParser parser, Reading
             await CheckFirstAsync(cancellation);
         }
 
+        if (_doubts is not null && _doubts.MayBeCut(parser.ValueOf(_line.Span)))
+        {
+            await RefuseCutAsync(_doubts, cancellation);
+        }
+
         ProducerRecord record = parser.Parse(_line, pass.Template);
         _doubts?.Check(_line.Span, record.Value.GetValueOrDefault().Span, isFirst: !_hasRecords);
         _hasRecords = true;
         return record;
     }
 
-    public string Describe(string error) => LineErrors.Describe(Line, _line.Span, error, IsJson);
+    public string Describe(Exception error) => LineErrors.Describe(Line, _line.Span, PlainErrors.Of(error), IsJson);
 
     public void Dispose()
     {
@@ -102,7 +108,7 @@ internal sealed class LineRecords(LineReader lines, RecordParser parser, Reading
         if (_doubts is not null && !pass.IsTyped)
         {
             ReadOnlyMemory<byte>? next = await PeekAsync(cancellation);
-            if (_hasRecords ? next is null : LineDoubts.BeginsObject(next.GetValueOrDefault().Span))
+            if (_hasRecords ? next is null : RecordInput.BeginsObject(next.GetValueOrDefault().Span))
             {
                 return true;
             }
@@ -132,11 +138,32 @@ internal sealed class LineRecords(LineReader lines, RecordParser parser, Reading
 
         if (_doubts is not null && _doubts.MayBeHeader(_line.Span))
         {
-            Task<ReadOnlyMemory<byte>?> peek = PeekAsync(cancellation).AsTask();
-            _peek = peek;
-            await Task.WhenAny(peek, Task.Delay(pass.IsFile ? Timeout.InfiniteTimeSpan : SecondLineWait, cancellation));
-            ReadOnlyMemory<byte>? second = peek.IsCompleted ? await peek : null;
+            ReadOnlyMemory<byte>? second = await TryPeekAsync(cancellation) ? _ahead : null;
             _doubts.RefuseTable(_line.Span, second.GetValueOrDefault().Span);
+        }
+    }
+
+    private async ValueTask RefuseCutAsync(LineDoubts doubts, CancellationToken cancellation)
+    {
+        if (await TryPeekAsync(cancellation) && lines.Number > Line)
+        {
+            ReadOnlyMemory<byte> next = lines.Number == Line + 1 ? _ahead.GetValueOrDefault() : default;
+            doubts.RefuseRest(parser.ValueOf(next.Span));
+        }
+    }
+
+    /// <summary>Reads ahead. Returns false if a pipe brings neither a line nor its end soon.</summary>
+    private async ValueTask<bool> TryPeekAsync(CancellationToken cancellation)
+    {
+        _peek = _peek.IsCompleted ? PeekAsync(cancellation).AsTask() : _peek;
+        try
+        {
+            await _peek.WaitAsync(pass.IsFile ? Timeout.InfiniteTimeSpan : NextLineWait, cancellation);
+            return true;
+        }
+        catch (TimeoutException)
+        {
+            return false;
         }
     }
 }

@@ -20,6 +20,9 @@ internal abstract class RecordParser
     /// <exception cref="FormatException">The line is malformed.</exception>
     public abstract ProducerRecord Parse(ReadOnlyMemory<byte> line, ProducerRecord template);
 
+    /// <summary>Returns the part of a line that would be its value.</summary>
+    public virtual ReadOnlySpan<byte> ValueOf(ReadOnlySpan<byte> line) => line;
+
     /// <summary>True if a line of white space is no record, although the format could send it.</summary>
     public virtual bool Skips(ReadOnlySpan<byte> blankLine) => false;
 
@@ -29,6 +32,11 @@ internal abstract class RecordParser
     /// <param name="needsKey">False to send a line without the separator as a record without a key.</param>
     private sealed class LineParser(byte[]? separator, bool needsKey) : RecordParser
     {
+        public override ReadOnlySpan<byte> ValueOf(ReadOnlySpan<byte> line) =>
+            separator is not null && line.IndexOf(separator) is >= 0 and int at
+                ? line[(at + separator.Length)..]
+                : line;
+
         public override bool Skips(ReadOnlySpan<byte> blankLine) =>
             separator is not null && needsKey && blankLine.IndexOf(separator) < 0;
 
@@ -49,7 +57,7 @@ internal abstract class RecordParser
                 throw new FormatException(
                     $"no key separator '{Encoding.UTF8.GetString(separator)}' in "
                     + $"'{TextFile.Excerpt(Encoding.UTF8.GetString(line.Span))}'; correct --key-separator, "
-                    + "or send such lines without a key with --allow-missing-key");
+                    + "give all lines one key with --key, or send such lines without a key with --allow-missing-key");
             }
 
             return at < 0

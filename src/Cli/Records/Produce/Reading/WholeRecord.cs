@@ -35,7 +35,7 @@ internal sealed class WholeRecord(Stream input, RecordParser parser, ReadingPass
         return parser.Parse(TextOf(all.ToArray()), pass.Template);
     }
 
-    public string Describe(string error) => error;
+    public string Describe(Exception error) => PlainErrors.Of(error);
 
     public void Dispose()
     {

@@ -54,11 +54,11 @@ internal sealed class RecordChecks(
             await topic.RequirePartitionAsync(partition, _hasSent);
         }
 
-        if (request.Format is null && topic.Limits is { IsCompacted: true }
-            && Ascii.EqualsIgnoreCase(record.Value.GetValueOrDefault().Span, "null"u8))
+        if (request.Format is null && topic.Limits is { IsCompacted: true } && await ImitatesTombstoneAsync(record))
         {
             throw new ToolException(
-                $"the value null would be stored as text, and delete no key of the compacted topic '{request.Topic}'",
+                $"{(record.Value is { IsEmpty: true } ? "an empty value" : "the value null")} would be stored as text, "
+                + $"and delete no key of the compacted topic '{request.Topic}'",
                 "--key KEY --tombstone deletes a key, and --format string sends the text");
         }
 
@@ -84,6 +84,11 @@ internal sealed class RecordChecks(
             CheckAge(timestamp);
         }
     }
+
+    // A topic whose values are all empty is a set of keys.
+    private async ValueTask<bool> ImitatesTombstoneAsync(ProducerRecord record) =>
+        record is { Key: not null, Value: { } value }
+        && (value.IsEmpty ? await forms.HasValuesAsync() : Ascii.EqualsIgnoreCase(value.Span, "null"u8));
 
     private async Task CheckHashAsync(int partitions)
     {

@@ -10,7 +10,7 @@ namespace KRaftSharp.Cli.Records.Produce.Target;
 /// <summary>Applies the topic's <see cref="TopicForm"/> to the records of <c>produce</c>.</summary>
 /// <remarks>A form that the user has chosen gets at most a warning, for which no record waits. Any other record waits
 /// for the topic's newest records and its subject, and is refused if they contradict its form, or if an outage
-/// hides those records.</remarks>
+/// hides them.</remarks>
 internal sealed class ProducedForms(
     ToolContext context, ProduceRequest request, ProducedTopic topic, RemoteSchemas schemas,
     CancellationToken cancellation)
@@ -56,6 +56,9 @@ internal sealed class ProducedForms(
         return subject;
     }
 
+    /// <summary>True if one of the topic's newest values is not empty.</summary>
+    public async Task<bool> HasValuesAsync() => (await NewestAsync()).FormsOf(isKey: false).Count > 0;
+
     public async Task<TopicForm> FindAsync(bool isKey) => await DecideAsync(isKey, await NewestAsync());
 
     /// <summary>Returns null unless the topic refuses a part without a schema id.</summary>
@@ -70,7 +73,11 @@ internal sealed class ProducedForms(
         if (IsFirst(record.Value, record, isKey: false))
         {
             await CheckAsync(isKey: false, RecordInput.FormOf(record.Value, record.Headers, isKey: false));
-            await RefuseArrayAsync(record.Value.GetValueOrDefault());
+            if (request is { Format: null, IsWhole: false })
+            {
+                await RefuseArrayAsync(record.Value.GetValueOrDefault());
+                await RefuseBrokenObjectAsync(record.Value.GetValueOrDefault());
+            }
         }
 
         if (IsFirst(record.Key, record, isKey: true))
@@ -95,15 +102,29 @@ internal sealed class ProducedForms(
 
     private async Task<NewestRecords> NewestAsync() => _remote is null ? new() : await _remote.Newest;
 
-    // An array is a valid value. Only the topic's other values can show that its items were meant as records.
+    // An array is a valid value. Only the topic's other values, or the name of a file for a topic without values, can
+    // show that its items were meant as records.
     private async Task RefuseArrayAsync(ReadOnlyMemory<byte> value)
     {
-        if (request.Format is null && value.Span.TrimStart(" \t"u8) is [(byte)'[', .. var items]
-            && items.TrimStart(" \t"u8) is [(byte)'{', ..] && (await NewestAsync()).HasOnlyObjects)
+        if (value.Span.TrimStart(" \t"u8) is [(byte)'[', .. var items] && RecordInput.BeginsObject(items)
+            && ((await NewestAsync()).HasOnlyObjects || (request.Extension == ".json" && !await HasValuesAsync())))
         {
             throw new ToolException(
-                $"a JSON array would become one record, but the newest values of topic '{request.Topic}' are objects",
-                "jq -c '.[]' turns it into one line for each item, and --format string sends it as it is");
+                $"a JSON array of objects would become one record of topic '{request.Topic}'",
+                "jq -c '.[]' turns it into one line for each item, and --whole or --format string sends it as it is");
+        }
+    }
+
+    // cmd.exe keeps the quotes around an argument of echo, other shells remove those inside, and Python prints its own.
+    private async Task RefuseBrokenObjectAsync(ReadOnlyMemory<byte> value)
+    {
+        if (value.Span.TrimStart(" \t'\""u8) is [(byte)'{', ..] && !RecordInput.BeginsObject(value.Span)
+            && (await NewestAsync()).HasOnlyObjects)
+        {
+            throw new ToolException(
+                $"the value is no JSON object, but the newest values of topic '{request.Topic}' are",
+                "JSON needs double quotes around each name and none around the object, so check what your shell does "
+                + "with quotes; --format string sends the line as it is");
         }
     }
 
@@ -143,13 +164,19 @@ internal sealed class ProducedForms(
 
         string valueOption = request.Format is null ? "--format" : "--value-format";
         string option = isKey ? "--key-format" : valueOption;
-        NewestRecords newest = await RequireNewestAsync(isKey, $"give their form, as in {option} string");
+        string remedy = $"give their form, as in {option} string";
+        NewestRecords newest = await RequireNewestAsync(isKey, remedy);
         if (newest.FormsOf(isKey) is [_, ..] seen && seen.All(form => form == written))
         {
             return;
         }
 
         await _warnings;
+        if (written is PartForm.Text or PartForm.Binary && (await FindAsync(isKey)).Form is null)
+        {
+            await RequireSubjectAsync(isKey, remedy);
+        }
+
         TopicForm topicForm = await FindAsync(isKey);
         if (topicForm.Contradiction(written) is { } contradiction)
         {
@@ -163,6 +190,15 @@ internal sealed class ProducedForms(
         }
 
         await WarnAsync(_warnings, isKey, written);
+    }
+
+    private async Task RequireSubjectAsync(bool isKey, string remedy)
+    {
+        _subjects[isKey] = await schemas.CompleteAsync(await SubjectAsync(isKey), request.Topic, isKey)
+            ?? throw new ToolException(
+                $"the schema registry gave no answer, so it is unknown whether the {(isKey ? "keys" : "values")} of "
+                + $"topic '{request.Topic}' need a schema",
+                $"--registry gives its address, and --timeout-ms waits longer. To write without this check, {remedy}");
     }
 
     private async Task<string> RemedyAsync(TopicForm form, bool isKey)

@@ -21,6 +21,9 @@ internal sealed class OutageJudge(TimeSpan grace, TimeProvider time)
     private const int StrikesToBlame = 3;
     private const int MaxDoublings = 10;
 
+    // The number of witnesses of failed keys that a trial may have for each period that its suspect has waited.
+    private const int WitnessesPerPeriod = 2;
+
     private readonly Lock _lock = new();
     private readonly HashSet<Type> _kindsOfBadRecords = [];
 
@@ -35,6 +38,7 @@ internal sealed class OutageJudge(TimeSpan grace, TimeProvider time)
     private long _sequence;
     private long _lastSuccess;
     private long? _lastTrial;
+    private long? _lastTrialOfFailedKeys;
     private int _waiting;
     private volatile int _rowOfOutage = ShortestRow;
 
@@ -122,10 +126,55 @@ internal sealed class OutageJudge(TimeSpan grace, TimeProvider time)
                 _lastTrial = time.GetTimestamp();
                 suspect.Trials++;
                 suspect.NextTrial = 2 * suspect.Waited;
+                suspect.NextProbe = witnesses.Length < count ? suspect.Waited + grace : null;
             }
 
             return witnesses;
         }
+    }
+
+    /// <summary>Returns true if one record that has arrived since the last trial may be a witness now.</summary>
+    /// <remarks>If two bad records have waited on an idle topic all night, their next trial is hours away. A good
+    /// record that arrives behind them in the morning must not wait for it.</remarks>
+    public bool TryBeginProbe(Suspect suspect)
+    {
+        lock (_lock)
+        {
+            bool isDue = suspect.Waited >= suspect.NextProbe;
+            if (isDue)
+            {
+                suspect.NextProbe = suspect.Waited + grace;
+            }
+
+            return isDue;
+        }
+    }
+
+    /// <summary>Returns the witnesses to try now although an earlier record of their key has failed.</summary>
+    /// <remarks>If an outage ends during these calls, the earlier records become dead letters although they are good.
+    /// So the calls are few, and the whole worker has at most one such trial in each period, however many keys wait.
+    /// </remarks>
+    /// <param name="following">Returns at most the given number of such records.</param>
+    public T[] ChooseOfFailedKeys<T>(Suspect suspect, TimeSpan period, Func<int, T[]> following)
+    {
+        lock (_lock)
+        {
+            if (suspect.Waited < period || (_lastTrialOfFailedKeys is { } last && time.GetElapsedTime(last) < period))
+            {
+                return [];
+            }
+        }
+
+        T[] witnesses = following(int.CreateSaturating(WitnessesPerPeriod * (suspect.Waited / period)));
+        if (witnesses.Length > 0)
+        {
+            lock (_lock)
+            {
+                _lastTrialOfFailedKeys = time.GetTimestamp();
+            }
+        }
+
+        return witnesses;
     }
 
     /// <summary>Returns true if a record that has just failed must not wait any longer.</summary>

@@ -346,20 +346,37 @@ internal sealed class RecordRunner : LaneRunner
         }
     }
 
-    /// <summary>Returns up to <paramref name="count"/> records that may be tried ahead of a suspect.</summary>
-    /// <remarks>Records of its own key must not succeed before it. But if no other key can succeed, a bad record would
-    /// wait for proof permanently. So keys may repeat once it has waited for as long as all its retries would have
-    /// taken. A transient error of several keys is an outage, at whose end this would blame good records.</remarks>
+    /// <summary>Returns the records to try now ahead of a suspect that has just failed.</summary>
+    private ConsumerRecord[] ChooseWitnesses(Suspect suspect, KeyLane lane)
+    {
+        ConsumerRecord[] ofTrial = _judge.ChooseWitnesses(suspect, count => WitnessesOf(suspect, lane, count));
+        return ofTrial.Length == 0 && _judge.TryBeginProbe(suspect)
+            ? lane.Partition.Following(lane, count: 1, IsUntried, mayRepeatKeys: false)
+            : ofTrial;
+
+        bool IsUntried(ConsumerRecord record) => SuspectOf(record) is null && !NeedsOwnTurn(record, lane);
+    }
+
+    /// <summary>Returns the witnesses for a trial that has room for <paramref name="count"/> keys.</summary>
+    /// <remarks>Records of its own key must not succeed before a suspect. But if no other key can succeed, a bad record
+    /// would wait for proof permanently. So keys may repeat once it has waited for as long as all its retries would
+    /// have taken. A transient error of several keys is an outage, at whose end this would blame good records.
+    /// </remarks>
     private ConsumerRecord[] WitnessesOf(Suspect suspect, KeyLane lane, int count)
     {
-        ConsumerRecord[] ofOtherKeys = Following(mayRepeatKeys: false);
+        ConsumerRecord[] ofOtherKeys = Following(count, mayRepeatKeys: false);
         bool lacksWitness = suspect.IsTransient
             ? ofOtherKeys.Length == 0 && _judge.WaitsAlone(suspect)
             : ofOtherKeys.All(record => SuspectOf(record) is not null);
-        return lacksWitness && suspect.Waited >= _longestRetry ? Following(mayRepeatKeys: true) : ofOtherKeys;
+        return lacksWitness
+            ? [.. ofOtherKeys, .. _judge.ChooseOfFailedKeys(suspect, _longestRetry, OfFailedKeys)]
+            : ofOtherKeys;
 
-        ConsumerRecord[] Following(bool mayRepeatKeys) =>
-            lane.Partition.Following(lane, count, record => !NeedsOwnTurn(record, lane), mayRepeatKeys);
+        ConsumerRecord[] OfFailedKeys(int most) =>
+            [.. Following(ofOtherKeys.Length + count, mayRepeatKeys: true).Except(ofOtherKeys).Take(most)];
+
+        ConsumerRecord[] Following(int most, bool mayRepeatKeys) =>
+            lane.Partition.Following(lane, most, record => !NeedsOwnTurn(record, lane), mayRepeatKeys);
     }
 
     /// <returns>True if a record behind the failed one has succeeded.</returns>
@@ -367,7 +384,7 @@ internal sealed class RecordRunner : LaneRunner
     {
         Suspect suspect = SuspectOf(failed)!;
         List<(ConsumerRecord Record, Exception Error)> tried = [(failed, error)];
-        foreach (ConsumerRecord record in _judge.ChooseWitnesses(suspect, count => WitnessesOf(suspect, lane, count)))
+        foreach (ConsumerRecord record in ChooseWitnesses(suspect, lane))
         {
             Suspect witness = _suspects.GetOrCreateValue(record);
             if (await TryWitnessAsync(record, lane) is not { } failure)
@@ -394,11 +411,12 @@ internal sealed class RecordRunner : LaneRunner
                 witness.Waited = suspect.Waited; // it has stood behind the suspect all the time
             }
 
-            // The trial ends at a witness that would wait in its place for its own error, because the next witness must
-            // not overtake it.
+            // The trial ends at a witness that would wait in its place for its own error, because no other witness may
+            // overtake it.
             if (!(failure.CanMove || failure.Action == RecordErrorAction.Skip)
                 || (witness.IsTransient && !suspect.IsTransient))
             {
+                suspect.NextProbe = null;
                 break;
             }
         }

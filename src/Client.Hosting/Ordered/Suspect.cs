@@ -35,6 +35,10 @@ internal sealed class Suspect
     /// <summary>The value of <see cref="Waited"/> at which the next trial is due.</summary>
     public TimeSpan NextTrial { get; set; }
 
+    /// <summary>The value of <see cref="Waited"/> at which one untried record may be a witness, although no trial is
+    /// due. Null unless the last of the spaced trials has tried all records that it could.</summary>
+    public TimeSpan? NextProbe { get; set; }
+
     /// <summary>The number of the last row in which it is counted, so that it counts only once there. A row is the
     /// records that have failed since the last successful call.</summary>
     public long RowNumber { get; set; }

@@ -24,6 +24,8 @@ public sealed class KeyOrderTests : IDisposable
     private RecordRunner? _runner;
     private PendingRecords _pending = null!;
 
+    private TimeSpan Elapsed => _time.GetElapsedTime(0);
+
     public void Dispose()
     {
         _pending.Dispose();
@@ -163,7 +165,7 @@ public sealed class KeyOrderTests : IDisposable
     [Theory]
     [InlineData(1)]
     [InlineData(4)]
-    public async Task EachKey_HasATransientErrorForHours_NoLaterRecordIsTried(int concurrency)
+    public async Task EachKey_HasATransientErrorForHours_NoLaterRecordIsTriedAndHealthHasTheCause(int concurrency)
     {
         _handle = (record, _) =>
             Text(record) is "a0" or "b0" ? throw new DatabaseError(isTransient: true) : Task.CompletedTask;
@@ -173,6 +175,44 @@ public sealed class KeyOrderTests : IDisposable
         await _time.FireUntilAsync(() => _calls >= 16, lateBy: TimeSpan.FromHours(1));
 
         Assert.Empty(_handled);
+        Assert.Empty(_moved);
+        Assert.EndsWith("offset 0 cannot be handled: the query has failed", _state.WaitReason);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task BadKeys_HaveWaitedForHours_AGoodKeyThatArrivesEndsTheirWaitAtOnce(bool isTransient)
+    {
+        _handle = (record, _) => Text(record) == "d3" ? Task.CompletedTask : throw new DatabaseError(isTransient);
+        Start("a0 b1 c2");
+        await _time.FireUntilAsync(() => Elapsed >= TimeSpan.FromHours(9), lateBy: TimeSpan.FromHours(1));
+        await UntilAsync(() => _time.TimerCount == 1);
+
+        _pending.Add(RecordOf("d3", 3));
+        await _time.FireNextAsync(lateBy: TimeSpan.FromSeconds(30));
+
+        await UntilAsync(() => _handled.Contains("d3"));
+        await _time.FireUntilAsync(() => _moved.Count >= 3, lateBy: TimeSpan.FromMinutes(5));
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(8)]
+    public async Task Outage_LastsAnHourWithAnErrorThatIsNotTransient_FewCallsRiskADeadLetter(int concurrency)
+    {
+        const string Keys = "abcdefgh";
+        int laterRecords = 0;
+        _handle = (record, _) =>
+        {
+            Interlocked.Add(ref laterRecords, record.Offset < Keys.Length ? 0 : 1);
+            throw new DatabaseError();
+        };
+        Start(string.Join(' ', Enumerable.Range(0, 400).Select(it => $"{Keys[it % Keys.Length]}{it}")), concurrency);
+
+        await _time.FireUntilAsync(() => Elapsed >= TimeSpan.FromHours(1), lateBy: TimeSpan.FromMinutes(1));
+
+        Assert.InRange(laterRecords, 0, 35);
         Assert.Empty(_moved);
     }
 
@@ -372,7 +412,7 @@ public sealed class KeyOrderTests : IDisposable
         return Task.FromResult<RetryStage?>(null);
     }
 
-    private sealed class DatabaseError(bool isTransient = false) : DbException
+    private sealed class DatabaseError(bool isTransient = false) : DbException("the query has failed")
     {
         public override bool IsTransient => isTransient;
     }

@@ -113,7 +113,7 @@ internal static class NodeOptionsFactory
         {
             ConfigEntry entry = configs.Broker(image.Configs, BrokerConfigs.All["num.replica.fetchers"]);
             return entry.Source != ConfigSource.Default && int.TryParse(entry.Value, out int count) && count > 0
-                ? new FetcherCount(count, count)
+                ? FetcherCount.Exactly(count)
                 : FetcherCount.ForMachine(
                     environment.Cores, environment.HeapLimitBytes, responseBytes, image.Cluster.Brokers.Count);
         };

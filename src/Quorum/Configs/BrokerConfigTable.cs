@@ -520,7 +520,8 @@ internal static class BrokerConfigTable
         new("num.replica.alter.log.dirs.threads", ConfigType.Int, null, null,
             "Number of threads that move replicas between log directories."),
         new("num.replica.fetchers", ConfigType.Int, "1", new ConfigValidator.Range(1, null),
-            "Replica fetchers per leader broker. If unset, a busy leader gets one for every four cores, up to 8.")
+            "Replica fetchers per leader broker. If unset, a busy leader gets one for every four cores, up to 8, "
+            + "and up to 8 while its records wait for slow flushes.")
         { UpdateMode = UpdateMode.ClusterWide },
         new("offset.metadata.max.bytes", ConfigType.Int, "4096", null,
             "Maximum size of the metadata of a committed offset."),

@@ -1,10 +1,13 @@
 namespace KRaftSharp.Broker.Replication.Fetching;
 
-/// <summary>The number of fetchers for each leader: one number for a leader that sends little, and one for a leader
-/// that <see cref="LeaderLoad"/> finds busy.</summary>
-internal readonly record struct FetcherCount(int Quiet, int Busy)
+/// <summary>The number of fetchers for each leader: for one that sends little, for a busy one, and for one whose records
+/// wait for slow flushes. <see cref="LeaderLoad"/> chooses.</summary>
+internal readonly record struct FetcherCount(int Quiet, int Busy, int Flushing)
 {
     private const int CoresPerFetcher = 4;
+
+    // A fetcher that waits for the disk needs no core. This limit is for all leaders together.
+    private const int MaxFlushing = 16;
 
     // The number is limited, because with each further fetcher fewer appends share a response, which costs both nodes
     // CPU time.
@@ -14,13 +17,17 @@ internal readonly record struct FetcherCount(int Quiet, int Busy)
     // together may take a quarter of the heap, so each counted fetcher needs a heap of eight responses.
     private const int HeapPerResponse = 8;
 
+    public static FetcherCount Exactly(int count) => new(count, count, count);
+
     /// <summary>Returns the numbers for a node on which num.replica.fetchers is not set.</summary>
     /// <remarks>In a large cluster, one fetcher for each leader already uses all cores. More would only add
     /// connections and fetch sessions.</remarks>
     public static FetcherCount ForMachine(int cores, long? heapBytes, int responseBytes, int brokers)
     {
-        long total = Math.Min(cores, (heapBytes ?? long.MaxValue) / HeapPerResponse / Math.Max(1, responseBytes));
-        long perLeader = Math.Min(cores / CoresPerFetcher, total / Math.Max(1, brokers - 1));
-        return new FetcherCount(1, (int)Math.Clamp(perLeader, 1, MaxPerLeader));
+        long fitInHeap = (heapBytes ?? long.MaxValue) / HeapPerResponse / Math.Max(1, responseBytes);
+        return new FetcherCount(1, Math.Clamp(cores / CoresPerFetcher, 1, PerLeader(cores)), PerLeader(MaxFlushing));
+
+        int PerLeader(int total) =>
+            (int)Math.Clamp(Math.Min(total, fitInHeap) / Math.Max(1, brokers - 1), 1, MaxPerLeader);
     }
 }

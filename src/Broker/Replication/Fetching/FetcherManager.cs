@@ -22,7 +22,7 @@ internal sealed class FetcherManager : IFollowedPartitions, IDisposable
     private readonly SortedDictionary<(int Leader, bool IsBacklog, int Index), ReplicaFetcher> _fetchers = [];
     private readonly Dictionary<Partition, Place> _places = [];
     private readonly SortedDictionary<int, LeaderLoad> _loads = [];
-    private FetcherCount _count = new(1, 1);
+    private FetcherCount _count = FetcherCount.Exactly(1);
     private bool _isClosed;
 
     public FetcherManager(FetcherServices services)
@@ -128,7 +128,7 @@ internal sealed class FetcherManager : IFollowedPartitions, IDisposable
             _loads.Add(leaderId, load);
         }
 
-        var key = (leaderId, !isInSync, IndexOf(partition.TopicPartition, load.IsBusy ? _count.Busy : _count.Quiet));
+        var key = (leaderId, !isInSync, IndexOf(partition.TopicPartition, load.Choose(_count)));
         if (!_fetchers.TryGetValue(key, out ReplicaFetcher? fetcher))
         {
             fetcher = new ReplicaFetcher(leaderId, isInSync, load, _services);

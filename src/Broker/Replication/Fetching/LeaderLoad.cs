@@ -1,18 +1,22 @@
 namespace KRaftSharp.Broker.Replication.Fetching;
 
-/// <summary>Decides whether a leader sends enough for several fetchers. Thread-safe.</summary>
-/// <remarks>One fetcher uses at most one core, but each further one polls the leader even when nothing is written.
-/// So a leader counts as busy after a second with 500 appends or 8 MB, and as quiet again after half a minute with
-/// less than a fifth of that rate.</remarks>
-/// <param name="changed">Called after <see cref="IsBusy"/> has changed.</param>
+/// <summary>Decides whether a leader needs several fetchers. Thread-safe.</summary>
+/// <remarks>
+/// <para>One fetcher uses at most one core, so a leader that sends 500 appends or 8 MB a second counts as busy.</para>
+/// <para>A fetcher also receives nothing while it flushes. Say a flush takes 5 ms, and the record of orders-3 reaches
+/// the leader just after that of orders-0. It then waits for the follower's flush of orders-0, and after that for its
+/// own. With a fetcher for each, the two flushes overlap. So a leader also gets more fetchers if they spend half of
+/// the time in slow flushes.</para>
+/// <para>Each further fetcher polls the leader even when nothing is written, so they leave again with the load.</para>
+/// </remarks>
+/// <param name="changed">Called when <see cref="Choose"/> may have another result.</param>
 internal sealed class LeaderLoad(Action changed)
 {
+    /// <summary>Below it, a flush costs less time than the additional requests of more fetchers.</summary>
+    public const int SlowFlushMs = 3;
+
     // The work of a fetcher is counted in bytes. One append costs about as much as copying this number of bytes.
     private const long AppendCost = 16 * 1024;
-    private const long BusyWork = 500 * AppendCost;
-    private const int BusyPeriodMs = 1000;
-    private const int QuietPeriodMs = 30_000;
-    private const long QuietWork = BusyWork / 5 * (QuietPeriodMs / BusyPeriodMs);
 
     // The work of a fetcher that copies old records is divided by this number. Such a fetcher fills any link, and more
     // connections would only take bandwidth from other traffic. So it makes a leader busy only from about 200 MB/s on,
@@ -20,11 +24,11 @@ internal sealed class LeaderLoad(Action changed)
     private const int BacklogDiscount = 25;
 
     private readonly Lock _lock = new();
-    private long _periodEndMs = long.MinValue;
-    private long _work;
-    private volatile bool _isBusy;
+    private readonly LoadLevel _bytes = new(500 * AppendCost);
+    private readonly LoadLevel _flushMs = new(500);
 
-    public bool IsBusy => _isBusy;
+    public int Choose(FetcherCount count) =>
+        Math.Max(_bytes.IsHigh ? count.Busy : count.Quiet, _flushMs.IsHigh ? count.Flushing : count.Quiet);
 
     /// <summary>Counts a response. Empty ones must be reported too, because no timer ends a period.</summary>
     public void Record(ResponseSize size, bool isInSync, long nowMs)
@@ -34,29 +38,26 @@ internal sealed class LeaderLoad(Action changed)
         {
             // More fetchers help only if several partitions share a response. So while the leader is quiet, a response
             // with the records of a single partition does not count.
-            if (_isBusy || size.Partitions > 1)
+            if (_bytes.IsHigh || size.Partitions > 1)
             {
-                _work += (size.Bytes + (size.Partitions * AppendCost)) / (isInSync ? 1 : BacklogDiscount);
+                _bytes.Add((size.Bytes + (size.Partitions * AppendCost)) / (isInSync ? 1 : BacklogDiscount));
             }
 
-            if (nowMs < _periodEndMs)
-            {
-                return;
-            }
-
-            // On a slow link, one large response can end long after the period. So divide the work by the time that has
-            // really passed.
-            long periodMs = _isBusy ? QuietPeriodMs : BusyPeriodMs;
-            double periods = 1 + (((double)nowMs - _periodEndMs) / periodMs);
-            bool isBusy = _work / periods >= (_isBusy ? QuietWork : BusyWork);
-            hasChanged = isBusy != _isBusy;
-            (_isBusy, _work) = (isBusy, 0);
-            _periodEndMs = nowMs + (isBusy ? QuietPeriodMs : BusyPeriodMs);
+            hasChanged = _bytes.Update(nowMs) | _flushMs.Update(nowMs);
         }
 
         if (hasChanged)
         {
             changed();
+        }
+    }
+
+    /// <summary>Counts the time for which a fetcher has waited for the flushes of one response.</summary>
+    public void RecordFlush(long waitedMs)
+    {
+        lock (_lock)
+        {
+            _flushMs.Add(waitedMs >= SlowFlushMs ? waitedMs : 0);
         }
     }
 }

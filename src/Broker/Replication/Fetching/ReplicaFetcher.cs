@@ -263,8 +263,9 @@ internal sealed class ReplicaFetcher : IDisposable
         Pump();
     }
 
-    private void OnFlushesEnded()
+    private void OnFlushesEnded(long waitedMs)
     {
+        _load.RecordFlush(waitedMs);
         _window.OnStored(_services.Time.MonotonicMs());
         ContinueFetching(isImmediate: true);
     }

@@ -71,15 +71,37 @@ public sealed class FetcherCountTests
         }
     }
 
+    [Fact]
+    public void Count_FollowerFlushesSlowly_Grows()
+    {
+        ManualCluster cluster = new ManualCluster("log.flush.interval.messages=1").WithOrders(null, Partitions, 2);
+        TaskCompletionSource flush = new();
+        cluster.Disks[2].OnFlush = path =>
+            path.Contains(Orders.Name, StringComparison.Ordinal) ? flush.Task : Task.CompletedTask;
+
+        for (int round = 0; round < 40; round++)
+        {
+            flush = new TaskCompletionSource();
+            var produce = cluster.Connect().Produce(partition: round % Partitions);
+            cluster.Advance(60);
+            Assert.Null(produce.Response);
+            cluster.Run(flush.SetResult);
+            Assert.Equal(ErrorCode.None, produce.Result().ErrorCode);
+        }
+
+        Assert.InRange(cluster.Nodes[1].Replicas!.Sessions.Count, 2, FetcherCount.MaxPerLeader);
+    }
+
     [Theory]
-    [InlineData(2, 8192, 3, 1)]
-    [InlineData(32, 8192, 3, 8)]
-    [InlineData(128, 8192, 3, 8)]
-    [InlineData(32, 8192, 9, 4)]
-    [InlineData(64, 8192, 100, 1)]
-    [InlineData(64, 400, 3, 2)]
-    public void Count_Unset_IsLimitedByMemoryAndBrokers(int cores, long heapMb, int brokers, int busy) =>
-        Assert.Equal(new FetcherCount(1, busy), FetcherCount.ForMachine(cores, heapMb << 20, 10 << 20, brokers));
+    [InlineData(2, 8192, 3, 1, 8)]
+    [InlineData(32, 8192, 3, 8, 8)]
+    [InlineData(128, 8192, 3, 8, 8)]
+    [InlineData(32, 8192, 9, 4, 2)]
+    [InlineData(64, 8192, 100, 1, 1)]
+    [InlineData(64, 400, 3, 2, 2)]
+    public void Count_Unset_IsLimitedByMemoryAndBrokers(int cores, long heapMb, int brokers, int busy, int flushing) =>
+        Assert.Equal(
+            new FetcherCount(1, busy, flushing), FetcherCount.ForMachine(cores, heapMb << 20, 10 << 20, brokers));
 
     [Theory]
     [InlineData(2, 4)]

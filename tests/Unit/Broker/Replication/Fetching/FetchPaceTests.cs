@@ -64,6 +64,30 @@ public sealed class FetchPaceTests
         Assert.Equal([1000, 31_000], changesMs);
     }
 
+    [Theory]
+    [InlineData(LeaderLoad.SlowFlushMs, 0, 8)]
+    [InlineData(LeaderLoad.SlowFlushMs, 2 * LeaderLoad.SlowFlushMs, 1)]
+    [InlineData(LeaderLoad.SlowFlushMs - 1, 0, 1)]
+    public void Leader_WhoseRecordsWaitForFlushes_GetsMoreFetchersOnlyIfTheyAreSlowAndFrequent(
+        int flushMs, int pauseMs, int expected)
+    {
+        FetcherCount count = new(1, 2, 8);
+        int changes = 0;
+        LeaderLoad load = new(() => changes++);
+
+        for (; _nowMs <= 2000; _nowMs += flushMs + pauseMs)
+        {
+            load.Record(new ResponseSize(1, 100, 100, 100), isInSync: true, _nowMs);
+            load.RecordFlush(flushMs);
+        }
+
+        Assert.Equal(expected, load.Choose(count));
+        Assert.Equal(expected > 1 ? 1 : 0, changes);
+
+        load.Record(default, isInSync: true, _nowMs + 30_000);
+        Assert.Equal(1, load.Choose(count));
+    }
+
     private FetchRequest Exchange(int bytes, int elapsedMs = 1)
     {
         FetchRequest request = new() { MinBytes = 1, MaxBytes = MaxBytes };

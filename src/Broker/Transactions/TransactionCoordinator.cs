@@ -56,17 +56,13 @@ internal sealed class TransactionCoordinator(
         WithProducerIdAsync(producer.TransactionalId, (state, id, deferred) =>
             state.End(producer, isCommit, clientVersion, id, deferred));
 
-    /// <remarks>Unlike Kafka, waits briefly for the markers of the previous transaction. They usually take far less
-    /// time than the caller's retry backoff.</remarks>
     public async Task<ErrorCode> AddPartitionsAsync(
         TransactionalProducerId producer, IReadOnlyCollection<TopicPartition> partitions, short clientVersion)
     {
-        string id = producer.TransactionalId;
-        ErrorCode error = (await RunAsync(id, (state, deferred) => state.AwaitMarkers(id, deferred))).Error;
-        return error != ErrorCode.None
-            ? error
-            : (await RunAsync(id, (state, deferred) =>
-                state.AddPartitions(producer, partitions, clientVersion, deferred))).Error;
+        TransactionResult result = await RunAsync(
+            producer.TransactionalId,
+            (state, deferred) => state.AddPartitions(producer, partitions, clientVersion, deferred));
+        return result.Error;
     }
 
     public async Task<PartitionErrors> VerifyAsync(

@@ -18,7 +18,6 @@ internal sealed class TransactionState(int partition, ShardTimers timers, Transa
     private const string AbortTimer = "abort";
     private const string ExpireTimer = "expire";
     private const string ResumeTimer = "resume";
-    private const string AwaitTimer = "await ";
     private const int ResumeDelayMs = 20;
     private const int ResumeIntervalMs = 500;
 
@@ -29,7 +28,7 @@ internal sealed class TransactionState(int partition, ShardTimers timers, Transa
 
     private readonly Dictionary<object, TransactionMetadata> _decided = new(ReferenceEqualityComparer.Instance);
     private readonly HashSet<string> _sending = new(StringComparer.Ordinal);
-    private readonly Dictionary<string, List<DeferredResponse<TransactionResult>>> _awaiting = [];
+    private readonly EarlyAdditions _early = new(timers, services.Options.AddRetryBackoffMs);
     private readonly TransactionEvents? _events = services.Events is { } events ? new(events) : null;
     private int _epoch = -1;
 
@@ -71,32 +70,17 @@ internal sealed class TransactionState(int partition, ShardTimers timers, Transa
         TransactionalProducerId producer, IReadOnlyCollection<TopicPartition> partitions, short clientVersion,
         DeferredResponse<TransactionResult> deferred)
     {
-        TransactionTransition transition = TransactionRules.AddPartitions(
-            Find(producer.TransactionalId), producer, partitions, clientVersion, services.WallClockMs());
-        return Apply(transition, producer, deferred);
-    }
-
-    /// <summary>Responds when the id has no prepared transaction, or after one retry backoff.</summary>
-    public CoordinatorDecision AwaitMarkers(string transactionalId, DeferredResponse<TransactionResult> deferred)
-    {
-        if (Find(transactionalId) is not { IsPrepared: true })
+        Addition addition = new(
+            known => TransactionRules.AddPartitions(known, producer, partitions, clientVersion, services.WallClockMs()),
+            deferred);
+        TransactionMetadata? current = Find(producer.TransactionalId);
+        if (current is { IsPrepared: true })
         {
-            deferred.Set(new TransactionResult(ErrorCode.None));
-        }
-        else if (_awaiting.TryAdd(transactionalId, [deferred]))
-        {
-            timers.Set(AwaitTimer + transactionalId, services.Options.AddRetryBackoffMs, () =>
-            {
-                EndWaits(transactionalId, ErrorCode.ConcurrentTransactions);
-                return CoordinatorDecision.Nothing;
-            });
-        }
-        else
-        {
-            _awaiting[transactionalId].Add(deferred);
+            _early.Hold(producer.TransactionalId, addition);
+            return CoordinatorDecision.Nothing;
         }
 
-        return CoordinatorDecision.Nothing;
+        return Apply(addition.Decide(current), producer, deferred);
     }
 
     /// <summary>Verifies that the partitions belong to the open transaction (KIP-890).</summary>
@@ -117,6 +101,8 @@ internal sealed class TransactionState(int partition, ShardTimers timers, Transa
     }
 
     /// <summary>Completes a transaction after all its markers are written.</summary>
+    /// <remarks>If the next transaction waits already, its start goes into the same batch, and so shares its flush.
+    /// </remarks>
     public CoordinatorDecision Complete(string transactionalId, long producerId, short producerEpoch)
     {
         if (Find(transactionalId) is not { IsPrepared: true } known || known.ProducerId != producerId
@@ -125,15 +111,31 @@ internal sealed class TransactionState(int partition, ShardTimers timers, Transa
             return CoordinatorDecision.Nothing;
         }
 
-        CoordinatorDecision decision = Write(
-            [TransactionRules.Complete(known, services.WallClockMs())],
-            () => _sending.Remove(transactionalId),
+        List<TransactionMetadata> states = [TransactionRules.Complete(known, services.WallClockMs())];
+        List<(DeferredResponse<TransactionResult> Response, ErrorCode Error)> answers = [];
+        foreach (Addition addition in _early.Take(transactionalId))
+        {
+            TransactionTransition transition = addition.Decide(states[^1]);
+            answers.Add((addition.Response, transition.Error));
+            if (transition.Next is { } next)
+            {
+                states.Add(next);
+            }
+        }
+
+        return Write(
+            states,
             () =>
             {
                 _sending.Remove(transactionalId);
+                answers.ForEach(static one => one.Response.Set(new TransactionResult(one.Error)));
+            },
+            error =>
+            {
+                _sending.Remove(transactionalId);
                 timers.Set(ResumeTimer, ResumeIntervalMs, Resume);
+                answers.ForEach(one => one.Response.Fail(error));
             });
-        return decision with { Appended = () => EndWaits(transactionalId, ErrorCode.None) };
     }
 
     public void Replay(long offset, ICoordinatorRecord key, ICoordinatorRecord? value, ProducerStamp? producer)
@@ -250,7 +252,8 @@ internal sealed class TransactionState(int partition, ShardTimers timers, Transa
                 null);
     }
 
-    private CoordinatorDecision Write(IReadOnlyList<TransactionMetadata> changed, Action committed, Action? failed)
+    private CoordinatorDecision Write(
+        IReadOnlyList<TransactionMetadata> changed, Action committed, Action<ErrorCode>? failed)
     {
         List<CoordinatorRecord> records = [];
         short version = services.ServerVersion() > 0 ? (short)1 : (short)0;
@@ -264,10 +267,10 @@ internal sealed class TransactionState(int partition, ShardTimers timers, Transa
         return new CoordinatorDecision(records)
         {
             Committed = committed,
-            Failed = _ =>
+            Failed = error =>
             {
                 records.ForEach(record => _decided.Remove(record.Value!));
-                failed?.Invoke();
+                failed?.Invoke(error);
             },
         };
     }
@@ -290,15 +293,6 @@ internal sealed class TransactionState(int partition, ShardTimers timers, Transa
         }
 
         services.Markers.Send(new MarkerJob(partition, _epoch, prepared, Finished));
-    }
-
-    private void EndWaits(string transactionalId, ErrorCode result)
-    {
-        if (_awaiting.Remove(transactionalId, out List<DeferredResponse<TransactionResult>>? waiting))
-        {
-            timers.Cancel(AwaitTimer + transactionalId);
-            waiting.ForEach(deferred => deferred.Set(new TransactionResult(result)));
-        }
     }
 
     private static TransactionLogKey KeyOf(TransactionMetadata known) =>

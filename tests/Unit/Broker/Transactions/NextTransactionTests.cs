@@ -44,6 +44,33 @@ public sealed class NextTransactionTests
     }
 
     [Fact]
+    public void AddPartitions_WaitsForTheMarker_SharesAFlushWithTheEndOfThePreviousTransaction()
+    {
+        Pending<AddPartitionsToTxnResponse> add = AddPartition();
+        int flushes = 0;
+        _cluster.Disks[_coordinator].OnFlush = path =>
+        {
+            flushes += path.Contains("__transaction_state", StringComparison.Ordinal) ? 1 : 0;
+            return Task.CompletedTask;
+        };
+
+        _cluster.Run(_marker.SetResult);
+
+        Assert.Equal((ErrorCode.None, 1), (ErrorOf(add), flushes));
+    }
+
+    [Fact]
+    public void AddPartitions_OfAFencedProducerWaitsForTheMarker_IsRefused()
+    {
+        _producer.ProducerEpoch++;
+        Pending<AddPartitionsToTxnResponse> add = AddPartition();
+
+        _cluster.Run(_marker.SetResult);
+
+        Assert.Equal(ErrorCode.ProducerFenced, ErrorOf(add));
+    }
+
+    [Fact]
     public void AddPartitions_MarkerIsLate_FailsAfterOneBackoff()
     {
         Pending<AddPartitionsToTxnResponse> add = AddPartition();

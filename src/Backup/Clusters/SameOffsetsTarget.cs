@@ -61,8 +61,14 @@ internal sealed class SameOffsetsTarget(ClusterLink link) : ClusterTarget(link)
         }
     }
 
-    protected override async Task<long> WriteAsync(
-        TopicPartition partition, long start, long end, Memory<byte> batches, CancellationToken cancellation)
+    protected override Task<long> WriteAsync(
+        TopicPartition partition, long start, long end, Memory<byte> batches, CancellationToken cancellation) =>
+        PieceRequests.SendAsync(
+            end, batches, (from, part, hasMore) => SendAsync(partition, start, from, part, hasMore, cancellation));
+
+    private async Task<long> SendAsync(
+        TopicPartition partition, long start, long end, Memory<byte> batches, bool hasMore,
+        CancellationToken cancellation)
     {
         RestoreData.Append append = new()
         {
@@ -72,6 +78,7 @@ internal sealed class SameOffsetsTarget(ClusterLink link) : ClusterTarget(link)
             FromOffset = end,
             LogStartOffset = start,
             Batches = batches,
+            HasMore = hasMore,
         };
         PooledBytes buffer = _buffers.TryPop(out PooledBytes? free) ? free : new();
         WriteTxnMarkersRequest request = RestoreRequests.Append(_id, [append], buffer);

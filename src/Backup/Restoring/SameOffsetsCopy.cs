@@ -11,8 +11,6 @@ namespace KRaftSharp.Backup.Restoring;
 /// was killed, the copy skips the pieces before that offset.</remarks>
 internal sealed class SameOffsetsCopy(RestoredRecords records, IRestoreTarget target)
 {
-    // With its headers, a request fits into a buffer of 1 MiB.
-    private const int MaxRequestBytes = (1 << 20) - 4096;
     private const int Width = 16;
     private const int MaxRounds = 10;
 
@@ -57,29 +55,24 @@ internal sealed class SameOffsetsCopy(RestoredRecords records, IRestoreTarget ta
     private async Task WriteAsync(RestoredPartition partition, Memory<byte> batches, CancellationToken cancellation)
     {
         Position position = _positions[partition];
-        while (!batches.IsEmpty)
+        batches = batches[BytesBelow(position.End, batches.Span)..];
+        if (!batches.IsEmpty)
         {
-            (int size, long next) = FirstRequest(batches.Span);
-            if (next > position.End)
-            {
-                position.End = await target.AppendAsync(
-                    partition.Target, partition.Saved.Start, position.End, batches[..size], cancellation);
-            }
-
-            batches = batches[size..];
+            position.End = await target.AppendAsync(
+                partition.Target, partition.Saved.Start, position.End, batches, cancellation);
         }
     }
 
-    private static (int Size, long NextOffset) FirstRequest(ReadOnlySpan<byte> bytes)
+    private static int BytesBelow(long offset, ReadOnlySpan<byte> bytes)
     {
-        (int size, long next) = (0, 0);
+        int size = 0;
         RecordBatchEnumerator batches = new(bytes);
-        while (batches.MoveNext() && (size == 0 || batches.BytesUsed <= MaxRequestBytes))
+        while (batches.MoveNext() && batches.Current.NextOffset <= offset)
         {
-            (size, next) = (batches.BytesUsed, batches.Current.NextOffset);
+            size = batches.BytesUsed;
         }
 
-        return (size, next);
+        return size;
     }
 
     /// <summary>Appends an empty batch to a log whose last records were removed by compaction, so that it ends at the

@@ -98,7 +98,7 @@ internal sealed class RestoreSteps(RestoreData request, MirrorLeaders broker, Ev
             MemoryMarshal.AsMemory(piece.Batches));
         Backoff backoff = new(_services.Time, 1, 20) { TimeoutMs = _timeoutMs };
         CopyResult result = await broker.Writer.AppendAsync(partition, append);
-        while (result is { Error: ErrorCode.None, IsReplicated: false })
+        while (result is { Error: ErrorCode.None, IsReplicated: false } && !piece.HasMore)
         {
             // The log start moves only below the high watermark, so the step is repeated without its batches.
             result = await backoff.WaitAsync()

@@ -71,12 +71,13 @@ public sealed class RestoreStepTests
     }
 
     [Fact]
-    public void Append_WithAStalledFollower_IsNotAcknowledged()
+    public void Append_WithAStalledFollower_IsAnsweredOnlyIfMoreFollow()
     {
         _original.Add();
         Uuid topic = Begin();
         _cluster.PauseReplication(3);
 
+        Assert.Equal((ErrorCode.None, 1), Append(topic, 0, hasMore: true));
         Assert.Equal(ErrorCode.RequestTimedOut, Append(topic, 0).Error);
     }
 
@@ -136,13 +137,15 @@ public sealed class RestoreStepTests
         return Assert.Single(result.Topics).TopicId;
     }
 
-    private (ErrorCode Error, long End) Append(Uuid topic, long from, long start = 0, string id = Id)
+    private (ErrorCode Error, long End) Append(
+        Uuid topic, long from, long start = 0, string id = Id, bool hasMore = false)
     {
         RestoreData.Append piece = new()
         {
             TopicId = topic,
             FromOffset = from,
             LogStartOffset = start,
+            HasMore = hasMore,
             Batches = _original.Batches.SelectMany(batch => batch).ToArray(),
         };
         using PooledBytes buffer = new();

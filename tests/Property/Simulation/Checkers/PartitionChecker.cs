@@ -6,8 +6,12 @@ internal sealed class PartitionChecker(Violations violations)
     private readonly Dictionary<(string Partition, int Epoch), int> _leaders = [];
     private readonly Dictionary<(int NodeId, string Partition), PartitionView> _last = [];
 
+    // The most that each replica has ever flushed, because a restarted one knows less than it has acknowledged.
+    private readonly Dictionary<(int NodeId, string Partition), long> _flushed = [];
+
     public void Check(PartitionView now)
     {
+        _flushed[(now.NodeId, now.Partition)] = Math.Max(now.FlushedEnd, FlushedBy(now.NodeId, now.Partition));
         violations.Require(
             now.LogStartOffset <= now.HighWatermark && now.HighWatermark <= now.LogEndOffset,
             "log start <= high watermark <= log end",
@@ -34,6 +38,10 @@ internal sealed class PartitionChecker(Violations violations)
                 !sameTerm || now.LogEndOffset >= before.LogEndOffset,
                 "a leader never truncates its own log",
                 () => $"{before}, then {now}");
+            if (sameTerm && now.HighWatermark > Math.Max(before.HighWatermark, now.LogStartOffset))
+            {
+                CheckFlushed(now);
+            }
         }
 
         _last[(now.NodeId, now.Partition)] = now;
@@ -47,5 +55,18 @@ internal sealed class PartitionChecker(Violations violations)
             holders >= minInsyncReplicas,
             "no acknowledgement while the ISR is smaller than min.insync.replicas",
             () => $"{partition} offset {lastOffset} is on {holders} replicas");
+    }
+
+    private long FlushedBy(int nodeId, string partition) => _flushed.GetValueOrDefault((nodeId, partition));
+
+    private void CheckFlushed(PartitionView leader)
+    {
+        foreach (int id in leader.Isr)
+        {
+            violations.Require(
+                FlushedBy(id, leader.Partition) >= leader.HighWatermark,
+                "each in-sync replica has flushed what is committed",
+                () => $"node {id} has flushed to {FlushedBy(id, leader.Partition)}, and its leader is {leader}");
+        }
     }
 }

@@ -9,4 +9,10 @@ internal sealed record PartitionView(
     int LeaderEpoch,
     long LogStartOffset,
     long HighWatermark,
-    long LogEndOffset);
+    long LogEndOffset)
+{
+    public IReadOnlyList<int> Isr { get; init; } = [];
+
+    /// <summary>The offset below which the records are flushed. It has no limit in a log that need not flush.</summary>
+    public long FlushedEnd { get; init; } = long.MaxValue;
+}

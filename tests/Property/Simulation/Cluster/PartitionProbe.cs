@@ -41,7 +41,11 @@ internal sealed class PartitionProbe(PartitionChecker offsets, CommittedLogCheck
             Observer?.Changed(machine, partition);
             offsets.Check(new PartitionView(
                 machine.Id, machine.Life, name, seen.View!.IsLeader, seen.View.LeaderEpoch, seen.LogStart,
-                seen.HighWatermark, seen.LogEnd));
+                seen.HighWatermark, seen.LogEnd)
+            {
+                Isr = seen.View.Isr,
+                FlushedEnd = partition.Log.Options.FlushMessages == 1 ? seen.Flushed : long.MaxValue,
+            });
         }
 
         Observer?.OnInspected(machine);
@@ -135,6 +139,8 @@ internal sealed class PartitionProbe(PartitionChecker offsets, CommittedLogCheck
 
         public long LogEnd { get; private set; } = -1;
 
+        public long Flushed { get; private set; }
+
         /// <summary>The batches read from the log so far.</summary>
         public List<CommittedBatch> Batches { get; } = [];
 
@@ -144,7 +150,7 @@ internal sealed class PartitionProbe(PartitionChecker offsets, CommittedLogCheck
         public bool IsAsBefore(Partition partition)
         {
             if (ReferenceEquals(View, partition.View) && LogStart == log.LogStartOffset
-                && HighWatermark == log.HighWatermark && LogEnd == log.LogEndOffset)
+                && HighWatermark == log.HighWatermark && LogEnd == log.LogEndOffset && Flushed == log.RecoveryPoint)
             {
                 return true;
             }
@@ -153,6 +159,7 @@ internal sealed class PartitionProbe(PartitionChecker offsets, CommittedLogCheck
             LogStart = log.LogStartOffset;
             HighWatermark = log.HighWatermark;
             LogEnd = log.LogEndOffset;
+            Flushed = log.RecoveryPoint;
             return false;
         }
     }

@@ -1,7 +1,7 @@
 namespace KRaftSharp.Broker.Replication.Fetching;
 
-/// <summary>The number of fetchers for each leader: for one that sends little, for a busy one, and for one whose records
-/// wait for slow flushes. <see cref="LeaderLoad"/> chooses.</summary>
+/// <summary>The number of fetchers for each leader: for one that sends little, for a busy one, and for one whose
+/// records wait for slow flushes. <see cref="LeaderLoad"/> chooses.</summary>
 internal readonly record struct FetcherCount(int Quiet, int Busy, int Flushing)
 {
     private const int CoresPerFetcher = 4;

@@ -166,7 +166,7 @@ public sealed class KafkaShareConsumer : IAsyncDisposable, IDisposable
     /// <remarks>It returns after <see cref="ShareConsumerOptions.FetchMaxWait"/> and a second at the latest.</remarks>
     /// <exception cref="InvalidOperationException">The mode is implicit.</exception>
     /// <exception cref="KafkaException">See <see cref="PollAsync"/>.</exception>
-    internal ValueTask<IReadOnlyList<ConsumerRecord>> AcquireRemainingAsync(CancellationToken cancellation = default)
+    public ValueTask<IReadOnlyList<ConsumerRecord>> AcquireRemainingAsync(CancellationToken cancellation = default)
     {
         RequireExplicit();
         TimeSpan timeout = _options.FetchMaxWait + TimeSpan.FromMilliseconds(ShareExchange.OverdueMs);

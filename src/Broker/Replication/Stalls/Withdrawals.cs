@@ -54,7 +54,7 @@ internal sealed class Withdrawals(
             Ask(peer.Key, peer);
         }
 
-        TrySend(unfit.Where(static one => one.TicksLeft <= 0), OnDecided);
+        TrySend(unfit.Where(static one => one.TicksLeft <= 0).Select(HandoverOf).OfType<Handover>(), OnDecided);
     }
 
     /// <summary>Sends the handover of one replica now, without waiting for the next tick. It does nothing for a hanging
@@ -63,7 +63,8 @@ internal sealed class Withdrawals(
     public void WithdrawNow(Partition partition, Action<bool> done)
     {
         if (partition.Fitness.Cause is not { BlocksWrites: false } cause
-            || !TrySend([new(ReplicaSnapshot.Of(partition), cause)], (handover, result) =>
+            || HandoverOf(new(ReplicaSnapshot.Of(partition), cause)) is not { } due
+            || !TrySend([due], (handover, result) =>
             {
                 OnDecided(handover, result);
                 done(result?.ErrorCode == ErrorCode.None);
@@ -75,7 +76,7 @@ internal sealed class Withdrawals(
 
     /// <summary>Sends handovers whose successors the caller has chosen, unless a request is in flight.</summary>
     /// <param name="left">Called for each replica that has left.</param>
-    public void Send(IEnumerable<Handover> due, Action<Handover> left) => TrySendAll(due, (handover, result) =>
+    public void Send(IEnumerable<Handover> due, Action<Handover> left) => TrySend(due, (handover, result) =>
     {
         OnDecided(handover, result);
         if (result?.ErrorCode == ErrorCode.None)
@@ -121,10 +122,7 @@ internal sealed class Withdrawals(
     private bool BlocksWrites(Unfit unfit) => unfit is { Cause.BlocksWrites: true, TicksLeft: <= 0 } && !HasLeft(unfit)
         && IsAwaitedIn(services.MetadataOf(unfit.Replica.TopicId, unfit.Replica.Name.Partition));
 
-    private bool TrySend(IEnumerable<Unfit> due, Action<Handover, AlterPartitionResponse.PartitionData?> decided) =>
-        TrySendAll(due.Select(HandoverOf).OfType<Handover>(), decided);
-
-    private bool TrySendAll(IEnumerable<Handover> due, Action<Handover, AlterPartitionResponse.PartitionData?> decided)
+    private bool TrySend(IEnumerable<Handover> due, Action<Handover, AlterPartitionResponse.PartitionData?> decided)
     {
         List<Handover> handovers =
             [.. due.OrderByDescending(static handover => handover.Replica.View.IsLeader).Take(MaxPartitions)];

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
+using System.Text.Json.Nodes;
 using KRaftSharp.Broker.Config;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Client.SchemaRegistry;
@@ -27,10 +28,7 @@ public sealed class RegistryServerTests(RegistryFixture three)
         await three.Client.RegisterAsync("first", Numbered(0));
         await Wait.UntilAsync(() => three.Cluster.Nodes.All(node => node.Node!.Image.Topics.TryGet("_schemas", out _)));
         int sent = 0;
-
-        // The recorded registry drops rule sets, and a node keeps them by default.
-        IEnumerable<string> requests =
-            RecordedCase.Lines("requests").Where(line => !line.Contains("ruleSet", StringComparison.Ordinal));
+        IEnumerable<string> requests = RecordedCase.Lines("requests").Select(ExpectingItsRuleSet);
 
         // Lookups by id stay on the last node, because another may serve them from a state that is 100 ms old.
         await RecordedCase.RunAllAsync(
@@ -200,6 +198,25 @@ public sealed class RegistryServerTests(RegistryFixture three)
                 ["schemas", "config", "--command-config", file, .. more], cluster.BootstrapServers, "", null);
             return run.Output + run.Error;
         }
+    }
+
+    /// <summary>The recorded registry drops a rule set, and a node keeps it by default. So in the one case that sends
+    /// a rule set, each response must have it too.</summary>
+    private static string ExpectingItsRuleSet(string line)
+    {
+        JsonNode recorded = JsonNode.Parse(line)!;
+        if ($"{recorded["case"]}" != "rule-set")
+        {
+            return line;
+        }
+
+        JsonArray steps = recorded["steps"]!.AsArray();
+        foreach (JsonNode? step in steps)
+        {
+            step!["json"]!["ruleSet"] = steps[0]!["body"]!["ruleSet"]!.DeepClone();
+        }
+
+        return recorded.ToJsonString();
     }
 
     private static async Task<RegistryResponse> SendAsync(string url, RegistryRequest request)

@@ -10,6 +10,8 @@ namespace KRaftSharp.Tests.Unit.Architecture;
 /// <summary>Checks that the links, paths, names, keys, metrics and commands in the docs exist.</summary>
 public sealed partial class DocsTests
 {
+    private const string UpgradePage = "docs/operate/upgrade.md";
+
     // Names that belong to other software, or that the user chooses.
     private static readonly string[] Foreign =
     [
@@ -22,14 +24,17 @@ public sealed partial class DocsTests
         "AddKafka", "FlushFileBuffers", "WaitFor", "WithDataVolume", "WithKafkaUI",
         "SqlException", "GetBaseException", "metadata.recovery.strategy", "WebApplicationFactory", "CreateClient",
         "storage.size", "backup.restore", "backup.resources", "jobs.resources", "rack.names", "check.enabled",
-        "log.retention.hour", "external.loadBalancerSourceRanges",
+        "log.retention.hour", "external.loadBalancerSourceRanges", "external.type", "auth.secret",
+        "MissingMethodException",
     ];
 
     // These pages name things that are foreign, forbidden or removed.
     private static readonly string[] PagesWithOtherNames =
-    [
-        "docs/develop/from-confluent-kafka.md", "docs/internals/writing.md", "docs/operate/upgrade.md", "CHANGELOG.md",
-    ];
+        ["docs/develop/from-confluent-kafka.md", "docs/internals/writing.md", "CHANGELOG.md"];
+
+    // The upgrade steps say what replaces these names. No other page may use them.
+    private static readonly string[] Removed =
+        ["ConsumerStreams", "ShareConsumerStreams", "ConfiguredRetryDelays", "Met", "DropAnswer", "AuthorityPem"];
 
     private static readonly string[] Files = [.. FilesIn(SourceTree.Root)];
     private static readonly HashSet<string> Names = FindNames();
@@ -62,6 +67,15 @@ public sealed partial class DocsTests
     {
         Assert.Empty(Missing(new("docs/page.md", text)));
         Assert.Single(Missing(new("docs/page.md", text.Replace(right, wrong))));
+    }
+
+    [Fact]
+    public void Missing_RemovedName_PassesOnlyInTheUpgradeSteps()
+    {
+        string text = string.Concat(Removed.Append("NoSuchType").Select(name => $"`{name}` "));
+
+        Assert.Equal(["NoSuchType"], Missing(new(UpgradePage, text)));
+        Assert.Equal([.. Removed, "NoSuchType"], Missing(new("docs/page.md", text)));
     }
 
     /// <summary>On macOS, zcat reads only .Z files, and the others are missing or take other options.</summary>
@@ -124,7 +138,7 @@ public sealed partial class DocsTests
             .Concat(Matches(RepositoryPath(), code).Where(path => !Path.Exists(Path.Combine(SourceTree.Root, path))))
             .Concat(Matches(ToolCall(), code).Where(call => !ToolAccepts(call)))
             .Concat(PagesWithOtherNames.Contains(page.Name) || IsGenerated(page) ? [] : MissingNames(code))
-            .Distinct();
+            .Except(page.Name == UpgradePage ? Removed : []);
     }
 
     // Its names come from the running product, which joins some of them from parts.

@@ -120,6 +120,21 @@ public sealed class UserRemovalTests : IUserCluster
         Assert.StartsWith("Broker 1 is Apache Kafka", result.Failures[1]);
     }
 
+    // Our controller removes the tokens with a user's last password, so only for a user without a password does it
+    // stand in for Kafka's.
+    [Fact]
+    public async Task Remove_OtherSoftwareAndNoPassword_KeepsTheTokenAndSaysSo()
+    {
+        _isOtherSoftware = true;
+        string token = Create("User:bob").TokenId;
+
+        RemovedUser result = await new UserRemoval(this, "bob").RunAsync(isDryRun: false);
+
+        Assert.Equal([token], Tokens);
+        Assert.Empty(result.Tokens);
+        Assert.Contains("they stay valid", result.Failures[0]);
+    }
+
     [Fact]
     public async Task Remove_LaggingBrokerWithAPlainPassword_NamesBoth()
     {

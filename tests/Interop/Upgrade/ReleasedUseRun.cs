@@ -48,13 +48,15 @@ internal static class ReleasedUseRun
     [
         ("consume transfers --from-beginning -n 1",
             "consume transfers --from-beginning -n 1 --isolation-level read_uncommitted"),
+        ("--topic risky --replica-assignment $A:$B",
+            "--topic risky --replica-assignment $A:$B --config kraftsharp.acks.leader.only=true"),
     ];
 
     /// <param name="sources">The files of the release, with its samples built against this code.</param>
     public static async Task RunAsync(string sources, string oldTool, string newTool)
     {
         string[] names = Directory.GetFiles(Path.Combine(sources, "docs"), "*.md", SearchOption.AllDirectories);
-        List<string> breaks = [];
+        int breaks = 0;
         foreach (string name in names.Select(path => Path.GetRelativePath(sources, path)).Append("README.md").Order())
         {
             string[][] steps = GuideShell.StepsOf(MarkdownPage.Read(sources, name));
@@ -63,8 +65,9 @@ internal static class ReleasedUseRun
                 continue;
             }
 
-            Outcome[][] sides =
-                await Task.WhenAll(FollowAsync(steps, sources, oldTool), FollowAsync(steps, sources, newTool));
+            string[] commands = [.. steps.Select(step => step[0])];
+            Outcome[][] sides = await Task.WhenAll(
+                FollowAsync(commands, sources, oldTool), FollowAsync([.. commands.Select(Upgraded)], sources, newTool));
             string[] found =
             [
                 .. from step in steps.Zip(sides[0], sides[1])
@@ -73,25 +76,27 @@ internal static class ReleasedUseRun
             ];
             int failed = sides[0].Count(outcome => outcome.ExitCode != "0");
             Console.WriteLine($"{name}: {steps.Length} commands, {failed} fail on the release, {found.Length} breaks");
-            breaks.AddRange(found);
+            Array.ForEach(found, Console.WriteLine);
+            breaks += found.Length;
         }
 
-        breaks.ForEach(Console.WriteLine);
         Assert.Equal(
             "the last order is in orders-0 at offset 1000\n10\n7\nBILL 9\n",
             await RunScriptAsync(Samples, sources, newTool));
         Console.WriteLine("samples: all compile and run");
-        Assert.True(breaks.Count == 0, "scripts of the release would break");
+        Assert.True(breaks == 0, "scripts of the release would break");
     }
 
-    private static async Task<Outcome[]> FollowAsync(string[][] steps, string sources, string tool)
+    private static string Upgraded(string command) =>
+        UpgradeSteps.Aggregate(command, (text, step) => text.Replace(step.Old, step.New));
+
+    private static async Task<Outcome[]> FollowAsync(string[] commands, string sources, string tool)
     {
-        bool startsItself = steps.Any(step => step[0].StartsWith("kraftsharp dev up", StringComparison.Ordinal));
+        bool startsItself = commands.Any(command => command.StartsWith("kraftsharp dev up", StringComparison.Ordinal));
         string script = (startsItself ? "" : "kraftsharp dev up >&2 || exit\n")
-            + string.Concat(steps.Select(step => $"{step[0]}\nprintf '\\036%s\\036' $?\n"));
-        script = UpgradeSteps.Aggregate(script, (text, step) => text.Replace(step.Old, step.New));
+            + string.Concat(commands.Select(command => $"{command}\nprintf '\\036%s\\036' $?\n"));
         string[] parts = (await RunScriptAsync(script, sources, tool)).Split('\u001e');
-        Assert.Equal((2 * steps.Length) + 1, parts.Length);
+        Assert.Equal((2 * commands.Length) + 1, parts.Length);
         return [.. parts[..^1].Chunk(2).Select(pair => new Outcome(pair[0], pair[1]))];
     }
 

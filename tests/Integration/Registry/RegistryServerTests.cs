@@ -211,9 +211,11 @@ public sealed class RegistryServerTests(RegistryFixture three)
         }
 
         JsonArray steps = recorded["steps"]!.AsArray();
+        JsonNode stored = steps[0]!["body"]!["ruleSet"]!.DeepClone();
+        stored["domainRules"]![0]!["disabled"] = false;
         foreach (JsonNode? step in steps)
         {
-            step!["json"]!["ruleSet"] = steps[0]!["body"]!["ruleSet"]!.DeepClone();
+            step!["json"]!["ruleSet"] = stored.DeepClone();
         }
 
         return recorded.ToJsonString();

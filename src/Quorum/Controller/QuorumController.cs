@@ -324,7 +324,6 @@ public sealed class QuorumController : IQuorumListener
         _isActive = true;
         _sessions.Activate(_committed.Image.Cluster, nowMs);
         _schedule.Activate(nowMs);
-        ControllerLogMessages.Activated(_logger, _options.NodeId, epoch, _committed.EndOffset);
         if (_committed.IsTransactionOpen && !AbortTransaction())
         {
             return;

@@ -56,7 +56,7 @@ public sealed class DevClusterTests : IAsyncLifetime
 
         string[] lines = (await _nodes.DevAsync("logs", "1")).Split('\n');
         IEnumerable<string> start = lines.TakeWhile(line => !line.Contains("Kafka Server started"));
-        Assert.InRange(start.Count(line => line.Contains(" INFO ")), 1, 7);
+        Assert.InRange(start.Count(line => line.Contains(" INFO ")), 1, 6);
         Assert.Contains(lines, line => line.Contains("Transitioning from RECOVERY to RUNNING"));
         Assert.EndsWith(
             $"up pid {_nodes.PidOf(1)}\n", await _nodes.ToolAsync("dev", "status", "--data", _nodes.PathOf("link")),

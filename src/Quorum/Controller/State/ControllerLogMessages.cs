@@ -5,9 +5,6 @@ namespace KRaftSharp.Quorum.Controller.State;
 /// <summary>Log messages of the controller: events 2400 to 2499.</summary>
 internal static partial class ControllerLogMessages
 {
-    [LoggerMessage(2400, LogLevel.Information, "Controller {NodeId} is active in epoch {Epoch} from offset {Offset}.")]
-    public static partial void Activated(ILogger logger, int nodeId, int epoch, long offset);
-
     [LoggerMessage(2401, LogLevel.Information, "Controller {NodeId} is no longer active after epoch {Epoch}.")]
     public static partial void Deactivated(ILogger logger, int nodeId, int epoch);
 

@@ -7,6 +7,7 @@ using KRaftSharp.Operations;
 using KRaftSharp.Operations.Balancing.Execution;
 using KRaftSharp.Operations.Balancing.Planning;
 using KRaftSharp.Protocol;
+using BalanceConfigs = KRaftSharp.Quorum.Configs.BalanceConfigs;
 using Resource = KRaftSharp.Quorum.Metadata.ConfigResource;
 
 namespace KRaftSharp.Cli.Balance;
@@ -99,8 +100,8 @@ internal sealed class BalanceCommand
         CancellationToken cancellation)
     {
         // The run outlasts a change of the controller, so its client must not give up at an outage.
-        await using KafkaAdmin admin =
-            KafkaAdmin.Create(context.Config(warns: false).Build(AdminOptions.FromProperties));
+        AdminOptions options = context.Config(warns: false).Build(AdminOptions.FromProperties);
+        await using KafkaAdmin admin = KafkaAdmin.Create(options with { ClientId = BalanceConfigs.ClientId });
         using BalanceOutput output = new(context, plan);
         AdminCluster cluster = new(admin, CancellationToken.None) { DiskMaxPercent = diskMaxPercent };
         RunServices services = new(cluster, TimeProvider.System, _ => new(head.Rate), output.Warn)

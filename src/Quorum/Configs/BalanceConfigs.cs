@@ -16,6 +16,10 @@ public static class BalanceConfigs
     /// <summary>The start of the undeclared keys in which the balancer stores its work in progress.</summary>
     public const string RunPrefix = "kraftsharp.balance.run|";
 
+    /// <summary>The client id of a run's requests, in the controller and in the CLI. It tells the steps of a balance
+    /// from the changes that an operator makes meanwhile.</summary>
+    public const string ClientId = "balancer";
+
     /// <summary>The key of one broker that a drain sets to <see cref="AllDirs"/> (KIP-1066).</summary>
     public const string Cordon = "cordoned.log.dirs";
     public const string AllDirs = "*";

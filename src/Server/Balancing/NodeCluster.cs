@@ -19,7 +19,7 @@ namespace KRaftSharp.Server.Balancing;
 /// <param name="mayChange">Returns false once the caller must make no further change.</param>
 internal sealed class NodeCluster(KafkaNode node, BalanceBoard board, Func<bool> mayChange) : IBalanceCluster
 {
-    private static readonly Actor Balancer = new(null, null, "balancer");
+    private static readonly Actor Balancer = new(null, null, BalanceConfigs.ClientId);
 
     private const long ReportPollMs = 100;
 

@@ -74,6 +74,8 @@ public sealed class BalanceTests : IAsyncLifetime
 
         AssertEnds(0, "elected the preferred leaders", await ToolAsync("balance --execute --throttle 10MB/s"));
         Assert.Equal("8 8 8", await CountsAsync(_admin, 2));
+        Assert.Contains("began to reassign", (await ToolAsync("events --kind balance")).Output);
+        Assert.DoesNotContain("began to reassign", (await ToolAsync("events --kind change")).Output);
         Assert.Equal(0, (await ToolAsync("balance --output json")).Json.GetProperty("partitions").GetArrayLength());
         Assert.Equal($"{ReassignmentThrottle.LeaderRate}=777", Assert.Single(await ConfigsAsync()));
 
@@ -143,6 +145,7 @@ public sealed class BalanceTests : IAsyncLifetime
         Assert.Equal(HttpStatusCode.OK, await PostAsync("""{"add":[4]}"""));
         await UntilAsync("8 8 8");
 
+        Assert.Contains("was asked to decommission broker 4", await _http.GetStringAsync("/v1/activity/events"));
         Assert.Contains("broker 4 is cordoned", await _http.GetStringAsync("/v1/balance"));
         Assert.Contains("kraftsharp_balance_plans_total{cause=\"drain\"} 1", await ControllerMetricsAsync());
 

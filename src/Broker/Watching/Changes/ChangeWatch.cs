@@ -46,7 +46,8 @@ internal sealed class ChangeWatch(EventLog events, Func<MetadataImage> image, Ef
         return new PendingChanges(events, before.Topics, changes, IsCheck(request))
         {
             Api = request.Key,
-            IsDuringBalance = before.Configs.Written(ConfigResource.DefaultBroker).Keys.Any(BalanceConfigs.IsRunKey),
+            IsOfBalance = clientId == BalanceConfigs.ClientId
+                && before.Configs.Written(ConfigResource.DefaultBroker).Keys.Any(BalanceConfigs.IsRunKey),
             HasUnsentNames = request switch
             {
                 DeleteTopicsRequest delete => delete.Topics.Exists(static one => one.Name is null),

@@ -16,9 +16,9 @@ internal sealed class PendingChanges(EventLog events, TopicsImage topics, List<C
 
     public required ApiKey Api { get; init; }
 
-    /// <summary>True if the metadata has a run of the balancer, whether the controller or the CLI carries it out.
+    /// <summary>True if the balancer has sent the request, whether the controller or the CLI carries out its run.
     /// </summary>
-    public bool IsDuringBalance { get; init; }
+    public bool IsOfBalance { get; init; }
 
     /// <summary>True if the requesting user may not know the names of the topics, because it has sent only their ids,
     /// or an HTTP route has built the request. That user then gets no text of a refusal, which could reveal a
@@ -59,7 +59,7 @@ internal sealed class PendingChanges(EventLog events, TopicsImage topics, List<C
                 string? why = notes?.OldOffsets is { } old
                     ? OffsetChanges.OldOffsetsOf(same.Select(static one => one.Change), old)
                     : Why;
-                string kind = verb.IsOfPlacement && IsDuringBalance ? EventKinds.Balance : verb.Kind;
+                string kind = verb.IsOfPlacement && IsOfBalance ? EventKinds.Balance : verb.Kind;
                 TellSuccess(about.By(author) with { Kind = kind, What = verb.Done + rest, Why = why }, verb);
             }
             else

@@ -295,11 +295,12 @@ public sealed class ChangeEventTests
     };
 
     [Theory]
-    [InlineData(false, EventKinds.Change)]
-    [InlineData(true, EventKinds.Balance)]
-    public void Throttle_WhileARunIsStored_IsAStepThatOnlyANarrowQueryLists(bool isRunning, string kind)
+    [InlineData("balancer", false, EventKinds.Change)]
+    [InlineData("balancer", true, EventKinds.Balance)]
+    [InlineData(Job, true, EventKinds.Change)]
+    public void Throttle_OfARunningBalancer_IsAStepThatOnlyANarrowQueryLists(string client, bool isRunning, string kind)
     {
-        ManualConnection job = Cluster.As(Job);
+        ManualConnection job = Cluster.As(client);
         job.Call(Creation("t"));
         job.Call(Alteration(4, "", ("kraftsharp.balance.run|cordon|9", isRunning ? "" : null)));
 
@@ -308,7 +309,7 @@ public sealed class ChangeEventTests
         NodeEvent throttle = Cluster.Events().Single(one => one.What.Contains("throttled"));
         Assert.Equal(kind, throttle.Kind);
         Assert.Equal(EventKinds.Change, Cluster.Events().Single(one => one.What.Contains("retention")).Kind);
-        Assert.Equal(!isRunning, new ActivityQuery().Matches(throttle));
+        Assert.Equal(kind == EventKinds.Change, new ActivityQuery().Matches(throttle));
         Assert.True(new ActivityQuery(Topic: "t").Matches(throttle));
     }
 

@@ -36,4 +36,26 @@ public sealed class RequestIdTests
             return (response.StatusCode, await response.Content.ReadAsStringAsync());
         }
     }
+
+    // A new machine with a new id has taken the address of a lost one, which is still registered.
+    [Fact]
+    public async Task Change_TwoRegisteredBrokersHaveOneAddress_IsNoCopy()
+    {
+        (string, string) endpoint = ("kraftsharp.admin.listeners", "http://127.0.0.1:0");
+        (string, string) listener = ("listeners", $"PLAINTEXT://127.0.0.1:{TestServer.FreePort()}");
+        await using TestServer first = await TestServer.StartAsync(endpoint);
+        await (await TestServer.StartBrokerAsync(2, first, listener)).DisposeAsync();
+        await using TestServer successor = await TestServer.StartBrokerAsync(3, first, listener, endpoint);
+        using HttpClient http = new();
+
+        foreach (TestServer node in (TestServer[])[first, successor, first, successor])
+        {
+            using HttpRequestMessage request =
+                new(HttpMethod.Delete, new Uri(node.AdminAddress, "/v1/reassignments/throttle"));
+            request.Headers.Add("KRaftSharp-Request-Id", $"{Guid.NewGuid()}");
+            using HttpResponseMessage response = await http.SendAsync(request);
+
+            Assert.True(response.IsSuccessStatusCode, await response.Content.ReadAsStringAsync());
+        }
+    }
 }

@@ -111,7 +111,7 @@ internal sealed class AdminPart(
         {
             own.Serve(kind, OwnMessages.NodeSample, (question, _) => Task.Run(() => SampleAsync(question)));
             own.Serve(kind, OwnMessages.AwaitMetadata, (digits, _) => ClusterLogout.RespondAsync(node, digits));
-            own.Serve(kind, OwnMessages.RequestId, (id, _) => Task.FromResult(requestIds.Respond(id)));
+            own.Serve(kind, OwnMessages.RequestId, (claim, _) => Task.FromResult(requestIds.Respond(claim)));
         }
 
         foreach (var one in new[] { OwnMessages.MirrorStatus, OwnMessages.MirrorCommand, OwnMessages.MirrorForward })

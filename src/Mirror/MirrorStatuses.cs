@@ -44,7 +44,7 @@ internal static class MirrorStatuses
         return new MirrorStatus(
             mirror.Name, mirror.Servers, mirror.SourceClusterId, mirror.TopicPattern, mirror.CopiesAcls,
             [.. topics.Values], notes.HasEnded ? [] : [.. notes.Of(MirrorNotes.Warning).Values, .. findings.Open()],
-            findings.Errors().Count);
+            findings.Errors().Count, mirror.Id.ToString());
     }
 
     public static string NameOf(MirrorState state) => state switch

@@ -5,9 +5,10 @@ namespace KRaftSharp.Mirror.Commands;
 /// <param name="Warnings">The errors of the last round of <c>MirrorSync</c>, and the losses that nobody has
 /// accepted.</param>
 /// <param name="Errors">The number of reasons, apart from the lag, why the mirror is not a complete copy.</param>
+/// <param name="MirrorId">Differs for a later mirror of the same name.</param>
 internal sealed record MirrorStatus(
     string Mirror, string Source, string SourceClusterId, string? Pattern, bool Acls, List<TopicStatus> Topics,
-    List<string> Warnings, int Errors = 0);
+    List<string> Warnings, int Errors = 0, string? MirrorId = null);
 
 /// <param name="State">One of <see cref="TopicStates"/>.</param>
 /// <param name="Lag">The offsets of the source that consumers cannot read here yet; -1 if unknown.</param>

@@ -70,6 +70,32 @@ public sealed class SeenStateTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Failover_TheLagOfItsPreviewHasGone_IsAccepted()
+    {
+        const string Failover = "POST /v1/mirrors/m:failover? {}";
+        string preview = Failover.Replace("?", "?dry_run=true");
+        await using KafkaTestCluster source = await KafkaTestCluster.StartAsync();
+        await source.CreateTopicAsync("copied");
+        await SendAsync($$"""POST /v1/mirrors? {"name":"m","source":"{{source.BootstrapServers}}"}""", 200);
+        string? whole = await SendAsync(preview, 200);
+
+        // A new record stays lag while the copy has too few replicas.
+        await StopAsync(_cluster.Nodes[2]);
+        await Wait.UntilAsync(async () =>
+            (await RunAsync("configs alter topic copied --set min.insync.replicas=3 --yes")).Code == 0);
+        await Wait.UntilAsync(async () =>
+        {
+            await source.ProduceAsync("copied", null, "v");
+            return await SendAsync(preview, 200) != whole;
+        });
+        string? lossy = await SendAsync(preview, 200);
+        await _cluster.Nodes[2].StartAsync();
+        await Wait.UntilAsync(async () => await SendAsync(preview, 200) == whole);
+
+        await SendAsync(Failover, 200, lossy);
+    }
+
+    [Fact]
     public async Task Voters_ChangeAfterThePreviewOfARemoval_KeepTheVoter()
     {
         await Wait.UntilAsync(async () => (await RunAsync("features upgrade kraft.version=1")).Code == 0);

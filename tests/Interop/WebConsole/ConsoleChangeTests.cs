@@ -62,6 +62,7 @@ public sealed class ConsoleChangeTests(OneNodeConsole console) : IClassFixture<O
         // The group may have finished a record after its start offset.
         await console.Cluster.ProduceAsync("jobs", null, "open");
         await page.FillAsync("Move to", "shift", "Shift by", "0");
+        await page.Expect("dialog .primary").ToBeEnabledAsync(); // until then, the dialog shows the first preview
         await page.ShowsAsync(Repeats, "dialog");
         await page.Expect("dialog").Not.ToContainTextAsync("Nothing moves");
         await page.AuditAsync("reset of a share group");
@@ -91,6 +92,33 @@ public sealed class ConsoleChangeTests(OneNodeConsole console) : IClassFixture<O
         await page.SubmitAsync("have changed since the preview. Nothing was changed", "dialog");
         await page.ShowsAsync("makes 2 topics writable", "dialog");
         await page.SubmitAsync("Made 2 topics writable");
+    }
+
+    [Theory]
+    [InlineData("Delete", "swapped-delete")]
+    [InlineData("Promote", "swapped-promote")]
+    [InlineData("Change", "swapped-change")]
+    public async Task Mirror_CreatedAgainWhileADialogIsOpen_IsLeftAlone(string button, string name)
+    {
+        Require.All(Installed.Chromium);
+        await using KafkaTestCluster source = await KafkaTestCluster.StartAsync();
+        object mirror = new { name, source = source.BootstrapServers, topics = name, acls = false };
+        await source.AddTopicAsync(name);
+        Assert.StartsWith("200", await console.PostAsync("/v1/mirrors", mirror));
+        Assert.StartsWith("200", await console.PostAsync($"/v1/mirrors/{name}:failover", new { }));
+        await using ConsolePage page = await console.OpenAsync($"mirrors/{name}");
+        await page.BeginAsync(button);
+        if (button != "Change")
+        {
+            await page.Expect("dialog .primary").ToBeEnabledAsync();
+        }
+
+        await ToolAsync($"mirror delete {name}");
+        await ToolAsync($"topics delete {name}");
+        Assert.StartsWith("200", await console.PostAsync("/v1/mirrors", mirror));
+
+        await page.ClickAsync(button == "Change" ? "Show the plan" : button);
+        await page.ShowsAsync($"The mirror {name} was deleted and created again", "dialog");
     }
 
     private Task<string> ToolAsync(string arguments) => Shell.RunAsync(

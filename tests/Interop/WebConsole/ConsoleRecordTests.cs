@@ -189,6 +189,37 @@ public sealed class ConsoleRecordTests(ThreeNodes cluster, ConsoleFixture consol
     }
 
     [Fact]
+    public async Task Produce_TopicChangedToAnInternalOne_IsRefused()
+    {
+        Require.All(Installed.Chromium);
+        await console.CreateAsync("console-outer");
+        await RegisterAsync("console-inner-value", Version1);
+        await using ConsolePage page = await console.OpenAsync("topics/console-outer");
+
+        await page.BeginAsync("Produce", "Value", "hello", "Topic", "_schemas");
+
+        await page.SubmitAsync("'_schemas' is an internal topic.", Alert);
+    }
+
+    [Fact]
+    public async Task Export_OfAvroRecords_IsProducedAgainWithoutTheRegistrysAddress()
+    {
+        Require.All(Installed.Chromium);
+        await console.CreateAsync("console-avro");
+        await RegisterAsync("console-avro-value", Version1);
+        await using ConsolePage page = await console.OpenAsync("topics/console-avro");
+        await page.BeginAsync("Produce", "Value", """{"id":7}""");
+        await page.SubmitAsync("AVRO", ".records");
+        string file = cluster.PathOf("console-avro");
+        await File.WriteAllTextAsync(file, await ExportAsync(page, "jsonl", "1 record"));
+
+        await cluster.ToolAsync("produce", "console-avro", "--format", "json", "--file", file);
+
+        string stored = await cluster.ToolAsync("consume", "console-avro", "-f", @"%x\n", "-o", "0", "-e");
+        Assert.Matches(@"^(00[0-9a-f]{8}0e\n)\1$", stored);
+    }
+
+    [Fact]
     public async Task Produce_Mistakes_AreRefusedInPlainWords()
     {
         Require.All(Installed.Chromium);
@@ -207,9 +238,7 @@ public sealed class ConsoleRecordTests(ThreeNodes cluster, ConsoleFixture consol
         await page.SubmitAsync("The value is not valid Base64.", Alert);
 
         await page.GoAsync("topics/console-plain");
-        await page.BeginAsync("Produce", "Value", "hello", "Topic", "_schemas");
-        await page.SubmitAsync("'_schemas' is an internal topic.", Alert);
-        await page.FillAsync("Topic", "console-wrong");
+        await page.BeginAsync("Produce", "Value", "hello", "Topic", "console-wrong");
         await page.SubmitAsync("The value has no schema, but topic 'console-wrong' has the subject", Alert);
         await page.Expect(Alert).Not.ToContainTextAsync("may have been");
         await page.FillAsync("Topic", "console-plain", "Value format", "EMPTY");
@@ -269,6 +298,43 @@ public sealed class ConsoleRecordTests(ThreeNodes cluster, ConsoleFixture consol
     }
 
     [Fact]
+    public async Task Setting_TopicCreatedAgainWhileItsEditorIsOpen_IsRefusedUntilItOpensAgain()
+    {
+        Require.All(Installed.Chromium);
+        await console.CreateAsync("swapped-setting");
+        await using ConsolePage page = await console.OpenAsync("topics/swapped-setting/configs?filter=segment.ms");
+        await page.ClickAsync("Edit");
+        await page.FillAsync("segment.ms", "2d");
+
+        await RecreateAsync("swapped-setting", 7);
+        await page.ShowsAsync("Records7", ".strip");
+
+        await page.SubmitAsync("was deleted and created again", ".configs");
+        await page.ClickAsync("Cancel");
+        await page.ClickAsync("Edit");
+        await page.FillAsync("segment.ms", "2d");
+        await page.SubmitAsync("Saved segment.ms");
+    }
+
+    [Fact]
+    public async Task Subject_GetsAVersionBeforeItsDeletion_IsDeletedAfterANewCheck()
+    {
+        Require.All(Installed.Chromium);
+        const string Subject = "console-again-value";
+        await RegisterAsync(Subject, Version1);
+        await using ConsolePage page = await console.OpenAsync($"schemas/{Subject}");
+        await page.BeginAsync("Delete subject", $"Type {Subject} to confirm", Subject);
+        await page.ShowsAsync("This deletes version 1 with", "dialog");
+        await RegisterAsync(Subject, Version2);
+        await page.SubmitAsync("has changed: its version 2", Alert);
+
+        await page.ClickAsync("Check again");
+
+        await page.ShowsAsync("This deletes 2 versions, up to version 2 with", "dialog");
+        await page.SubmitAsync($"Deleted {Subject}.");
+    }
+
+    [Fact]
     public async Task Subject_RegisteredResetAndDeleted_SaysWhatHasHappened()
     {
         Require.All(Installed.Chromium);
@@ -279,10 +345,8 @@ public sealed class ConsoleRecordTests(ThreeNodes cluster, ConsoleFixture consol
         await page.BeginAsync("Produce");
         await page.SubmitAsync("AVRO", ".records");
         await page.GoAsync($"schemas/{Subject}");
-        await page.BeginAsync("Delete subject", $"Type {Subject} to confirm", Subject);
         await RegisterAsync(Subject, Version2);
-        await page.SubmitAsync("has changed: its version 2", Alert);
-        await page.ClickAsync("Cancel");
+        await page.ShowsAsync("latest is 2", ".figures");
 
         await page.BeginAsync("New version", "Schema", Version1);
         await page.ShowsAsync("This schema is version 1 already", "dialog");

@@ -17,16 +17,25 @@ internal static class SeenState
     /// <exception cref="AdminHttpException">The request has the tag of another state.</exception>
     public static void ConfirmSeen(this AdminCall call, string difference, IEnumerable<string> state)
     {
-        byte[] text = Encoding.UTF8.GetBytes(string.Join('\n', state.Order(StringComparer.Ordinal)));
-        string tag = $"\"{Convert.ToHexStringLower(SHA256.HashData(text), 0, HashBytes)}\"";
-
-        // A proxy that compresses the response puts W/ before the tag.
-        string seen = call.Http.Request.Headers.IfMatch.ToString();
-        if (seen is not ("" or "*") && !seen.Contains(tag, StringComparison.Ordinal))
+        string tag = TagOf(state);
+        if (call.Http.Request.Headers.IfMatch.ToString() is not ("" or "*") && !HasTag(call, tag))
         {
             throw AdminHttpException.Outdated(difference, 412);
         }
 
         call.Http.Response.Headers.ETag = call.IsDryRun ? tag : null;
+    }
+
+    /// <summary>True if the request has the tag of this state.</summary>
+    public static bool HasSeen(this AdminCall call, IEnumerable<string> state) => HasTag(call, TagOf(state));
+
+    // A proxy that compresses the response puts W/ before the tag.
+    private static bool HasTag(AdminCall call, string tag) =>
+        call.Http.Request.Headers.IfMatch.ToString().Contains(tag, StringComparison.Ordinal);
+
+    private static string TagOf(IEnumerable<string> state)
+    {
+        byte[] text = Encoding.UTF8.GetBytes(string.Join('\n', state.Order(StringComparer.Ordinal)));
+        return $"\"{Convert.ToHexStringLower(SHA256.HashData(text), 0, HashBytes)}\"";
     }
 }

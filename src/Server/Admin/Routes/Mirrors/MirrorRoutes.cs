@@ -20,6 +20,9 @@ internal sealed class MirrorRoutes(AdminServices services)
         new("timeout_ms", "integer", "The wait for the source and for the last records (default 10000)."),
     ];
 
+    private static readonly AdminQuery MirrorId =
+        new("mirror_id", "string", "Respond with 404 unless the mirror has this id.");
+
     public IEnumerable<AdminRoute> Routes =>
     [
         new("GET", All, Right.DescribeCluster, "Lists the mirrors, with the state of each topic.", ListAsync)
@@ -29,6 +32,7 @@ internal sealed class MirrorRoutes(AdminServices services)
         Change("POST", All, "Connects to a source, and starts to copy it with the same offsets.", CreateAsync) with
         {
             Body = MirrorJson.Default.CreateMirrorBody,
+            Query = ChangeQuery,
         },
         Change("POST", One + ":alter", "Changes the addresses, the credentials or the topics of a mirror.",
             AlterAsync) with
@@ -38,14 +42,14 @@ internal sealed class MirrorRoutes(AdminServices services)
         Switch(MirrorAction.Promote, ":promote", "Copies the last records and offsets, and makes topics writable."),
         Switch(MirrorAction.Failover, ":failover", "Aborts open transactions, and makes topics writable."),
         Change("DELETE", One, "Forgets a mirror whose topics are writable, and its credentials.",
-            call => ChangeAsync(call, new MirrorCommand(MirrorAction.Delete, call.Route("mirror")))),
+            call => ChangeAsync(call, new MirrorCommand(MirrorAction.Delete, SeenMirror(call)))),
     ];
 
     private static AdminRoute Change(string method, string path, string summary, AdminHandler handle) =>
         new(method, path, Right.AlterCluster, summary, handle)
         {
             Response = MirrorJson.Default.ChangedMirror,
-            Query = ChangeQuery,
+            Query = [MirrorId, .. ChangeQuery],
         };
 
     // An error of the source cluster is never returned as 401 or 403, because those would blame the HTTP caller's own
@@ -79,16 +83,19 @@ internal sealed class MirrorRoutes(AdminServices services)
     };
 
     // A switch cannot be undone, so it must not take a topic or accept a loss that its preview did not name. The losses
-    // of a failover are lags, which change all the time while the source runs. So it only counts whether there is one.
+    // of a failover are lags, which change all the time while the source runs. So it only counts whether there is one,
+    // and a caller who has accepted a loss can also fail over without one.
     private static void ConfirmPlan(AdminCall call, MirrorAction action, MirrorResult plan)
     {
+        const string AnyLoss = "a loss";
         IEnumerable<string> losses =
             from item in plan.Change!.Plan ?? []
             where item.Result == PlanResults.Lost
-            select action == MirrorAction.Failover ? "a loss" : $"{item.Kind} {item.Name}: {item.Detail}";
+            select action == MirrorAction.Failover ? AnyLoss : $"{item.Kind} {item.Name}: {item.Detail}";
+        bool acceptsLoss = action == MirrorAction.Failover && call.HasSeen([.. plan.Change.Topics, AnyLoss]);
         call.ConfirmSeen(
             $"The topics or the losses of mirror {plan.Change.Mirror} have changed since the preview",
-            plan.Change.Topics.Concat(losses.Distinct()));
+            plan.Change.Topics.Concat(acceptsLoss ? [AnyLoss] : losses.Distinct()));
     }
 
     private AdminRoute Switch(MirrorAction action, string verb, string summary) =>
@@ -97,6 +104,18 @@ internal sealed class MirrorRoutes(AdminServices services)
             Body = MirrorJson.Default.SwitchMirrorBody,
             IsBodyOptional = true,
         };
+
+    /// <summary>Returns the name in the path, unless another mirror has replaced the one that the caller has seen.
+    /// </summary>
+    private string SeenMirror(AdminCall call)
+    {
+        string name = call.Route("mirror");
+        return call.Query(MirrorId.Name) is { } id
+            && services.Image.Mirrors.Definitions.GetValueOrDefault(name) is { } mirror && id != mirror.Id.ToString()
+            ? throw AdminHttpException.NotFound(
+                $"The mirror {name} was deleted and created again, so it has another id now")
+            : name;
+    }
 
     private async ValueTask<AdminResponse> ListAsync(AdminCall call) => AdminResponse.Ok(
         (await RunAsync(call, new MirrorCommand(MirrorAction.Status, null))).Mirrors!,
@@ -127,7 +146,7 @@ internal sealed class MirrorRoutes(AdminServices services)
                 "files needs source_config, because credentials are replaced as a whole");
         }
 
-        return await ChangeAsync(call, new MirrorCommand(MirrorAction.Alter, call.Route("mirror"))
+        return await ChangeAsync(call, new MirrorCommand(MirrorAction.Alter, SeenMirror(call))
         {
             Source = body.Source,
             Login = body.SourceConfig is null ? null : LoginOf(body.SourceConfig, body.Files),
@@ -145,7 +164,7 @@ internal sealed class MirrorRoutes(AdminServices services)
             ? new()
             : await call.ParseAsync(json, MirrorJson.Default.SwitchMirrorBody, call.Budget.Memory);
         MirrorCommand command = WithQuery(
-            call, new(action, call.Route("mirror")) { Topics = body.Topics, AcceptsLoss = body.AcceptLoss });
+            call, new(action, SeenMirror(call)) { Topics = body.Topics, AcceptsLoss = body.AcceptLoss });
         if (!call.IsDryRun && call.Http.Request.Headers.IfMatch.Count > 0)
         {
             ConfirmPlan(call, action, await RunAsync(call, command with { IsDryRun = true, IsPlanOnly = true }));

@@ -1,5 +1,5 @@
 // Actions on the schema registry.
-import { ask, get, url } from '../lib/api.js';
+import { ask, get, url, withQuery } from '../lib/api.js';
 import { h } from '../lib/dom.js';
 import { pretty } from '../lib/json.js';
 import { codeEditor, referenceEditor } from '../ui/editor.js';
@@ -96,19 +96,30 @@ export const setCompatibility = (subject, value, hasOwnLevel) => ({
   done: (_, { compatibility }) => `The compatibility is ${compatibility ?? 'the default again'}.`,
 });
 
-/** Deletes a subject, or one `version`. The registry refuses unless the latest version, or that one, has the `id`. */
-export const deleteSchema = (subject, id, version) => ({
+/** Returns what the deletion of a subject, or of one `version`, concerns. The `newest` version is read first. */
+async function checkDeletion(subject, version) {
+  const path = REGISTRY + url`/subjects/${subject}`, newest = await get(`${path}/versions/${version ?? 'latest'}`);
+  const [versions, topics] = await Promise.all([version ? [version] : get(`${path}/versions`), get(`${path}/topics`)]);
+  return { newest, versions, topics };
+}
+
+/** Deletes a subject, or one `version`. The registry refuses if the newest one is not that of the preview. */
+export const deleteSchema = (subject, version) => ({
   title: `Delete ${version ? `version ${version} of ` : ''}${subject}`,
   about: 'This is a soft deletion: consumers can still decode existing records.',
   danger: true,
   confirm: subject,
-  check: () => get(REGISTRY + url`/subjects/${subject}/topics`),
-  preview: topics => topics.length > 0 && note('warn',
-    `The schema validation of ${topics.join(', ')} accepts this subject. `
-    + 'The ids of deleted versions still pass, but serializers no longer find those versions, and JSON without an id '
-    + 'needs a version that is not deleted.'),
-  request: () =>
-    ['DELETE', `${REGISTRY + url`/subjects/${subject}`}${version ? `/versions/${version}` : ''}?expectedId=${id}`],
+  check: () => checkDeletion(subject, version),
+  preview: ({ newest, versions, topics }) => [
+    note('', `This deletes ${versions.length > 1 ? `${versions.length} versions, up to ` : ''}`
+      + `version ${newest.version} with the schema id ${newest.id}.`),
+    topics.length > 0 && note('warn', `The schema validation of ${topics.join(', ')} accepts this subject. `
+      + 'The ids of deleted versions still pass, but serializers no longer find those versions, and JSON without an id '
+      + 'needs a version that is not deleted.'),
+  ],
+  request: (_, checked) => ['DELETE', withQuery(
+    REGISTRY + url`/subjects/${subject}` + (version ? `/versions/${version}` : ''),
+    { expectedId: checked?.newest.id })],
   done: () => {
     location.hash = version ? url`#/schemas/${subject}` : '#/schemas';
     return `Deleted ${version ? `version ${version}` : subject}.`;

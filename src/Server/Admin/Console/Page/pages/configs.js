@@ -1,6 +1,6 @@
 // The configs of a topic or a broker, edited in place.
 import { fill, h } from '../lib/dom.js';
-import { change, get, getAll, url } from '../lib/api.js';
+import { change, get, getAll, url, withQuery } from '../lib/api.js';
 import { changeButton, changed, clusterRights, openAction, requiring } from '../ui/dialogs.js';
 import { LIST_QUERY, pagedTable } from '../ui/lists.js';
 import { resolveUnit, showWords } from '../ui/units.js';
@@ -43,7 +43,7 @@ export function configsTab(view, resource, owner) {
 
   // A reload keeps the form that is on screen, so its elements are looked up through the event.
   async function save(row, form, value) {
-    const scope = form.elements.scope?.value ?? path, target = `${scope}:alter`;
+    const scope = form.elements.scope?.value ?? path, target = withQuery(`${scope}:alter`, { topic_id: seen.topic_id });
     const current = scope === path ? seen.value
       : seen.synonyms.find(({ name, source }) => name === row.name && source === SHARED)?.value;
     const body = { data: [{ name: row.name, value, operation: value === null ? 'DELETE' : 'SET', current }] };
@@ -53,13 +53,14 @@ export function configsTab(view, resource, owner) {
     };
     try {
       if (value && !row.is_sensitive) await resolveUnit(row.name, value);
-      const { result: loss, warnings: doubts } = await change('POST', `${target}?dry_run=true&estimate=true`, body);
+      const { result: loss, warnings: doubts } =
+        await change('POST', withQuery(target, { dry_run: true, estimate: true }), body);
       if (document.querySelector('dialog[open]')) return; // after a double click
       const idle = doubts.find(text => NOTHING.test(text));
       if (idle) throw new Error(idle);
       if (loss || (doubts.length && VALIDATION.test(row.name))) {
         return openAction({
-          title: `Change ${row.name}`, submit: 'Change', danger: true, done, topic: resource === 'topic' && owner,
+          title: `Change ${row.name}`, submit: 'Change', danger: true, done,
           confirm: !loss || loss.records === 0 ? undefined : resource === 'topic' ? owner : row.name,
           request: () => ['POST', target, body],
           check: () => loss,
@@ -112,17 +113,19 @@ export function configsTab(view, resource, owner) {
 
   async function load() {
     schema ??= new Map((await get('/v1/config-schema')).map(key => [`${key.resource} ${key.name}`, key]));
-    const configs = await getAll(path);
+    // A topic's id is read before its values, so the values of a deleted topic never get the id of its successor.
     rights = resource === 'topic' ? (await get(url`/v1/lists/topics?name=${owner}`)).items[0] : clusterRights();
+    const configs = await getAll(path);
     if (resource === 'topic') configs.push(...HIDDEN.filter(key => !configs.some(({ name }) => name === key.name)));
-    return configs.map(config => ({ ...schema.get(`${resource} ${config.name}`), ...config }))
+    return configs
+      .map(config => ({ ...schema.get(`${resource} ${config.name}`), ...config, topic_id: rights?.topic_id }))
       .filter(row => view.matches(row.name) && !(view.query.show && row.is_default))
       .sort((a, b) => isOwn(b) - isOwn(a) || rank(a) - rank(b));
   }
 
   const isEdited = row => view.query.edit === row.name;
   const panel = view.panel(load, rows => {
-    seen ??= rows.find(isEdited); // the editor keeps the value with which it has opened
+    seen ??= rows.find(isEdited); // the editor keeps the value and topic with which it has opened
     queueMicrotask(() => {
       const target = focusTarget && panel.querySelector(focusTarget);
       target?.focus();

@@ -1,5 +1,5 @@
 // The mirrors of the cluster, and the topics of one. This module loads when its page is opened.
-import { allows, call, get, url } from '../lib/api.js';
+import { allows, call, get, url, withQuery } from '../lib/api.js';
 import { h } from '../lib/dom.js';
 import { duration, exact, firstOf, plural, sum } from '../lib/format.js';
 import { chart, historySection, timeAxis } from '../ui/charts.js';
@@ -13,8 +13,8 @@ import { groupState } from './groups.js';
 /** @typedef {{ topic: string, state: string, lag: number, lost: number, reason: ?string, lag_age_ms: number,
  *   silent_ms: ?number }} Topic */
 /** @typedef {{ id: string, state: string, topics: string[], full_lag: ?number }} Group */
-/** @typedef {{ mirror: string, source: string, source_cluster_id: string, pattern: ?string, acls: boolean,
- *   topics: Topic[], warnings: string[] }} Mirror */
+/** @typedef {{ mirror: string, mirror_id: string, source: string, source_cluster_id: string, pattern: ?string,
+ *   acls: boolean, topics: Topic[], warnings: string[] }} Mirror */
 /** @typedef {{ topic: string, partition: number, first_offset: number }} Aborted */
 /** @typedef {{ kind: string, name: string, result: string, detail: string }} Item */
 /** @typedef {{ mirror: string, topics: string[], aborted: Aborted[], warnings: string[], plan: ?Item[] }} Change */
@@ -37,6 +37,9 @@ const warningsOf = ({ warnings }) => warnings.length ? ` Warning: ${firstOf(warn
 /** @param {Change} change */
 const abortedOf = ({ aborted }) =>
   firstOf(aborted.map(one => `${one.topic}-${one.partition} from offset ${one.first_offset}`), 5);
+
+/** The node refuses a change at this path if the mirror was created again. @param {Mirror} mirror */
+const pathOf = ({ mirror, mirror_id }, verb = '') => withQuery(url`/v1/mirrors/${mirror}` + verb, { mirror_id });
 
 /** @param {Change} change */
 function planOf({ warnings, plan }) {
@@ -71,9 +74,10 @@ const create = {
 };
 
 /** Like a new mirror, it has no `request`, and checks only on demand. @param {Mirror} mirror */
-function alter({ mirror: name, source, pattern, acls }) {
+function alter(mirror) {
+  const { mirror: name, source, pattern, acls } = mirror;
   /** A field that is absent stays as it is. @param {Values} values @param {boolean} isDryRun */
-  const send = (values, isDryRun) => call('POST', url`/v1/mirrors/${name}:alter?dry_run=${isDryRun}`, {
+  const send = (values, isDryRun) => call('POST', withQuery(pathOf(mirror, ':alter'), { dry_run: isDryRun }), {
     source: values.source === source ? undefined : values.source,
     source_config: values.source_config || undefined,
     topics: values.topics === (pattern ?? undefined) ? undefined : values.topics ?? '.*',
@@ -97,12 +101,12 @@ function alter({ mirror: name, source, pattern, acls }) {
   };
 }
 
-/** @param {string} name @param {'promote' | 'failover'} verb */
-const makeWritable = (name, verb) => ({
+/** @param {Mirror} mirror @param {'promote' | 'failover'} verb */
+const makeWritable = (mirror, verb) => ({
   fields: [TOPICS, verb === 'promote' && ACCEPT_LOSS],
-  request: (/** @type {Values} */ values) => ['POST', url`/v1/mirrors/${name}:${verb}`, values],
+  request: (/** @type {Values} */ values) => ['POST', pathOf(mirror, `:${verb}`), values],
   command: (/** @type {Values} */ values) =>
-    ['mirror', verb, name, topicsOption(values), values.accept_loss ? '--accept-loss' : undefined],
+    ['mirror', verb, mirror.mirror, topicsOption(values), values.accept_loss ? '--accept-loss' : undefined],
   preview: (/** @type {Change} */ change) => [note('warn',
     `This makes ${plural(change.topics.length, 'topic')} writable, and copies nothing more to them.`,
     verb === 'failover' && ' It aborts their open transactions.'), planOf(change)],
@@ -110,30 +114,30 @@ const makeWritable = (name, verb) => ({
     + `${change.aborted.length ? ` Aborted the transactions in ${abortedOf(change)}.` : ''}${warningsOf(change)}`,
 });
 
-/** @param {string} name */
-const actions = name => [
+/** @param {Mirror} mirror */
+const actions = mirror => [
   clusterButton('Promote', {
-    ...makeWritable(name, 'promote'),
-    title: `Promote ${name}`,
+    ...makeWritable(mirror, 'promote'),
+    title: `Promote ${mirror.mirror}`,
     about: 'Stop the producers and consumers of the source first. The last records and group offsets are then copied.',
   }),
   clusterButton('Fail over', {
-    ...makeWritable(name, 'failover'),
-    title: `Fail over ${name}`,
+    ...makeWritable(mirror, 'failover'),
+    title: `Fail over ${mirror.mirror}`,
     about: 'For a source that is gone. Records that have not arrived yet will be missing here.',
     danger: true,
-    confirm: name,
+    confirm: mirror.mirror,
   }),
   clusterButton('Delete', {
-    title: `Delete ${name}`,
+    title: `Delete ${mirror.mirror}`,
     danger: true,
-    request: () => ['DELETE', url`/v1/mirrors/${name}`],
-    command: () => ['mirror', 'delete', name],
+    request: () => ['DELETE', pathOf(mirror)],
+    command: () => ['mirror', 'delete', mirror.mirror],
     preview: (/** @type {Change} */ change) =>
       [note('warn', 'This forgets the mirror and its credentials. The topics stay.'), planOf(change)],
     done() {
       location.hash = '#/mirrors';
-      return `Deleted mirror ${name}.`;
+      return `Deleted mirror ${mirror.mirror}.`;
     },
   }),
 ];
@@ -210,7 +214,7 @@ const mirrorPage = (view, name) => [
   hint('Clients can read a mirrored topic, but not write to it. Promote or fail over to make it writable.'),
   toolbar(view.filter('Filter topics')),
   view.panel(() => get(url`/v1/mirrors/${name}`, view.signal), (/** @type {Mirror} */ mirror) => [
-    allows('ALTER') && toolbar(clusterButton('Change', alter(mirror)), actions(name)),
+    allows('ALTER') && toolbar(clusterButton('Change', alter(mirror)), actions(mirror)),
     facts(['Source', `${mirror.source}, cluster ${mirror.source_cluster_id}`], ['Topics', mirror.pattern ?? 'All'],
       ['ACLs', mirror.acls ? 'Copied' : 'Not copied'], ['Last contact', lastContact(mirror)]),
     mirror.warnings.map(warning => note('warn', warning)),

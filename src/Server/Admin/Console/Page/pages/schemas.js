@@ -68,8 +68,8 @@ export function subjectPage(view, subject) {
           [['', 'No comparison'], ...versions.map(number => [number, `Compare with version ${number}`])]),
         registerButton('New version', shown),
         actionButton('Set compatibility', setCompatibility(subject, compatibilityLevel, !!own)),
-        versions.length > 1 && actionButton('Delete version', deleteSchema(subject, shown.id, shown.version)),
-        actionButton('Delete subject', deleteSchema(subject, latest.id))),
+        versions.length > 1 && actionButton('Delete version', deleteSchema(subject, shown.version)),
+        actionButton('Delete subject', deleteSchema(subject))),
       section([other ? 'Differences' : 'Schema', copyButton('Copy schema', () => shown.schema)],
         other ? differences(...[other, shown].sort((a, b) => a.version - b.version)) : jsonCode(shown.schema)),
       shown.references?.length > 0

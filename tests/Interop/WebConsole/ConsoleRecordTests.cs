@@ -309,11 +309,13 @@ public sealed class ConsoleRecordTests(ThreeNodes cluster, ConsoleFixture consol
         await RecreateAsync("swapped-setting", 7);
         await page.ShowsAsync("Records7", ".strip");
 
-        await page.SubmitAsync("was deleted and created again", ".configs");
+        await page.ClickAsync("Save");
+        await page.ShowsAsync("was deleted and created again", ".configs");
         await page.ClickAsync("Cancel");
         await page.ClickAsync("Edit");
         await page.FillAsync("segment.ms", "2d");
-        await page.SubmitAsync("Saved segment.ms");
+        await page.ClickAsync("Save");
+        await page.ShowsAsync("Saved segment.ms", "#toast");
     }
 
     [Fact]

@@ -33,10 +33,10 @@ else
     AppContext.SetSwitch("System.IO.Compression.UseStrictValidation", true);
 }
 
-if (args is ["balance" or "backup", ..])
+if (args is ["balance" or "backup", ..] or ["storage", "test-disk", ..])
 {
-    // After a signal, 'balance' needs time to cancel its moves and restore the throttles, and 'backup' to remove its
-    // unfinished files.
+    // After a signal, 'balance' needs time to cancel its moves and restore the throttles, and the others to remove
+    // their unfinished files.
     invocation.ProcessTerminationTimeout = TimeSpan.FromSeconds(30);
 }
 

@@ -18,6 +18,7 @@ using KRaftSharp.Cli.Search;
 using KRaftSharp.Cli.Security;
 using KRaftSharp.Cli.Server;
 using KRaftSharp.Cli.Subjects;
+using KRaftSharp.Cli.Support;
 using KRaftSharp.Cli.Topics;
 using KRaftSharp.Cli.Transactions;
 
@@ -39,7 +40,7 @@ internal static class Tool
         {
             ServerCommand.Create(),
             DevCommand.Create(),
-            Storage(),
+            Storage(options),
             Topics(options),
             ConfigsCommand.Create(options),
             ApplyCommand.Create(options),
@@ -50,6 +51,7 @@ internal static class Tool
             GroupsCommand.Create(options),
             EventsCommand.Create(options),
             ClientsCommand.Create(options),
+            SupportBundleCommand.Create(options),
             SchemasCommand.Create(options),
             DeadLettersCommand.Create(options),
             BackupCommand.Create(options),
@@ -78,10 +80,12 @@ internal static class Tool
         return root;
     }
 
-    private static Command Storage() => new("storage", "Format, inspect and repair a node's directories")
+    private static Command Storage(ClusterOptions options) => new(
+        "storage", "Format, inspect and repair a node's directories")
     {
         StorageFormatCommand.Create(),
         StorageInfoCommand.Create(),
+        StorageTestDiskCommand.Create(options),
         StorageStraysCommand.Create(),
         StorageForgetCommand.Create(),
         StorageRecoverQuorumCommand.Create(),

@@ -12,7 +12,7 @@ namespace KRaftSharp.Cli.Server;
 /// <summary><c>server</c>: runs a node until SIGTERM or Ctrl+C.</summary>
 internal static class ServerCommand
 {
-    private const string DefaultData = "data/server";
+    public const string DefaultData = "data/server";
 
     public static Command Create()
     {

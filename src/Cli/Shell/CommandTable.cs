@@ -21,7 +21,7 @@ internal static class CommandTable
         ("Topics and records",
             ["topics", "produce", "consume", "search", "groups", "schemas", "dead-letters", "transactions"]),
         ("Settings", ["configs", "apply", "export", "features"]),
-        ("Watch", ["cluster", "events", "clients", "perf"]),
+        ("Watch", ["cluster", "events", "clients", "perf", "support-bundle"]),
         ("Brokers and disks", ["balance", "partitions", "quorum", "storage", "dump"]),
         ("Copies", ["backup", "restore", "mirror", "tier"]),
         ("Security", ["users", "acls", "quotas", "tokens", "certificates"]),
@@ -98,6 +98,8 @@ internal static class CommandTable
         "kraftsharp cluster safe-to-restart 1 --wait-ms 600000",
         "kraftsharp events --topic orders --kind change",
         "kraftsharp clients --topic orders",
+        "kraftsharp support-bundle",
+        "kraftsharp support-bundle report.zip -b kafka1:9092 --log kafka2.log",
         "kraftsharp perf produce load --records 100000 --record-size 1000",
         "kraftsharp perf consume load",
         "kraftsharp balance",
@@ -110,6 +112,7 @@ internal static class CommandTable
         "kraftsharp storage random-uuid",
         "kraftsharp storage format --config 1.properties --cluster-id ID --standalone",
         "kraftsharp storage info --config 1.properties",
+        "kraftsharp storage test-disk /var/lib/kraftsharp",
         "kraftsharp dump data/orders-0/00000000000000000000.log",
         "kraftsharp backup create s3://backups/prod --every 5m",
         "kraftsharp backup list s3://backups/prod",
@@ -160,6 +163,6 @@ internal static class CommandTable
     [
         .., "list" or "describe" or "show" or "status" or "health" or "log-dirs" or "moves" or "offsets" or "producers"
             or "find-hanging" or "check" or "verify" or "wait" or "consume" or "search" or "events" or "clients"
-            or "export" or "apis" or "safe-to-restart" or "for-key",
+            or "export" or "apis" or "safe-to-restart" or "for-key" or "support-bundle",
     ];
 }

@@ -15,6 +15,9 @@ public sealed partial record ProviderError(string Text, bool IsFinal = false)
     public static ProviderError Of(Exception error) =>
         new(error.Message, IsFinal: !ErrorJudge.CanPass(error, HttpService.OAuth));
 
+    /// <summary>Hides the JSON Web Tokens in a text.</summary>
+    public static string WithoutTokens(string text) => Jwt().Replace(text, "[hidden]");
+
     /// <summary>Describes a response with an error status.</summary>
     /// <param name="secrets">Texts of the request that the provider could repeat.</param>
     internal static ProviderError OfStatus(int status, string body, IEnumerable<string> secrets) =>
@@ -43,7 +46,7 @@ public sealed partial record ProviderError(string Text, bool IsFinal = false)
             text = text.Replace(secret, "[hidden]", StringComparison.Ordinal);
         }
 
-        text = Invisible().Replace(Jwt().Replace(text, "[hidden]"), " ").Trim();
+        text = Invisible().Replace(WithoutTokens(text), " ").Trim();
         return text.Length switch
         {
             0 => "",

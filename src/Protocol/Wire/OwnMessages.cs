@@ -126,6 +126,12 @@ public static class OwnMessages
     public static readonly OwnMessage<byte[], byte[]> ValidationTrial =
         new(ApiKey.DescribeCluster, 10_200, OwnRight.OfCarrier, Bytes, Bytes) { Prefix = 3 };
 
+    public static readonly OwnMessage<byte[], byte[]> ClusterReport =
+        new(ApiKey.DescribeCluster, 10_700, OwnRight.Alter, Bytes, Bytes) { Prefix = 1 };
+
+    public static readonly OwnMessage<byte[], byte[]> NodeReport =
+        new(ApiKey.DescribeCluster, 10_700, OwnRight.ClusterAction, Bytes, Bytes) { Prefix = 2 };
+
     public static readonly OwnMessage<AcceptLossData, AcceptLossResultData> AcceptLoss =
         new(ApiKey.DescribeLogDirs, 10_101, OwnRight.Alter, Schema<AcceptLossData>(), Schema<AcceptLossResultData>());
 
@@ -186,7 +192,7 @@ public static class OwnMessages
         WriteCheck, CopyQuery, Restore, Outage, Health, MirrorStatus, MirrorCommand, MirrorForward, Tiers, StrayBytes,
         OfflinePartitions, UserRemoval, UserLogins, OffsetReset, OffsetCopy, CommitActivity, Clock, Verify, NodeSample,
         CopyOrigin, CopiesOnly, Compare, ClusterActivity, NodeActivity, RemovedTo, RestartCheck, RequestId,
-        .. Introductions,
+        ClusterReport, NodeReport, .. Introductions,
     ];
 
     public static OwnMessage[] CarriedBy(ApiKey key) => [.. All.Where(message => message.Carrier == key)];

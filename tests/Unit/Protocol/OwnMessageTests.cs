@@ -59,6 +59,8 @@ public sealed class OwnMessageTests
         Pin(OwnMessages.ClusterActivity, [123, 125], "10200:017B7D");
         Pin(OwnMessages.NodeActivity, [123, 125], "10200:027B7D");
         Pin(OwnMessages.ValidationTrial, [123, 125], "10200:037B7D");
+        Pin(OwnMessages.ClusterReport, [], "10700:01");
+        Pin(OwnMessages.NodeReport, [], "10700:02");
         Pin(OwnMessages.MirrorStatus, [123, 125], "10100:017B7D");
         Pin(OwnMessages.MirrorCommand, [123, 125], "10100:027B7D");
         Pin(OwnMessages.MirrorForward, [123, 125], "10100:037B7D");

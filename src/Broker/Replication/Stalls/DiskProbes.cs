@@ -63,16 +63,12 @@ internal sealed class DiskProbes(IStorage storage, Strand strand, Action<Action>
     {
         try
         {
-            using (IStorageFile file = storage.Open(path, StorageOpenMode.OpenOrCreate))
+            using ScratchFile scratch = new(storage, path);
+            scratch.Append([0]);
+            if (flushes)
             {
-                file.Write([0], 0);
-                if (flushes)
-                {
-                    file.Flush();
-                }
+                scratch.File.Flush();
             }
-
-            storage.Delete(path);
         }
         catch (StorageException)
         {

@@ -58,17 +58,10 @@ internal sealed class FlushTimer(StallServices services, Strand strand)
     {
         try
         {
-            long tookMs;
-            using (IStorageFile file = services.Storage.Open(path, StorageOpenMode.OpenOrCreate))
-            {
-                file.Write([0], 0);
-                long startMs = services.Time.MonotonicMs();
-                await file.FlushAsync();
-                tookMs = services.Time.MonotonicMs() - startMs;
-            }
-
-            services.Storage.Delete(path);
-            return tookMs;
+            using ScratchFile scratch = new(services.Storage, path);
+            scratch.Append([0]);
+            TimeSpan took = await ScratchFile.TimeFlushAsync(services.Storage, [scratch], services.Time);
+            return (long)took.TotalMilliseconds;
         }
         catch (StorageException)
         {

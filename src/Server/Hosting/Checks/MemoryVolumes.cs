@@ -15,7 +15,10 @@ internal static partial class MemoryVolumes
 
     /// <summary>Returns a warning for each such directory. It finds them only on 64-bit Linux.</summary>
     public static IEnumerable<string> Warnings(NodeConfig config) =>
-        from directory in config.LogDirectories.Append(config.MetadataDirectory).Distinct()
+        Warnings(config.LogDirectories.Append(config.MetadataDirectory).Distinct());
+
+    public static IEnumerable<string> Warnings(IEnumerable<string> directories) =>
+        from directory in directories
         where OperatingSystem.IsLinux() && Environment.Is64BitProcess && IsInMemory(directory)
         select $"the directory {directory} is in memory (tmpfs or ramfs), so its data is lost when the machine or the "
             + "container restarts. To keep the data, put log.dirs and metadata.log.dir on a disk";

@@ -30,6 +30,9 @@ public sealed class LineLoggerFactory : ILoggerFactory
 
     public LogFormat Format { get; init; }
 
+    /// <summary>About the last 1,500 lines, for a support bundle.</summary>
+    internal RecentLines Recent { get; } = new(256 * 1024);
+
     internal bool IsJson => Format != LogFormat.Text;
 
     internal bool IsForJournal { get; init; }
@@ -84,6 +87,7 @@ public sealed class LineLoggerFactory : ILoggerFactory
         IReadOnlyList<KeyValuePair<string, object?>>? values = null)
     {
         string line = Print(new LogLine(_time.GetLocalNow(), level, category, id.Id, message, error, values));
+        Recent.Add(line);
         if (_queue is not null)
         {
             _queue.Add(line);

@@ -120,6 +120,7 @@ internal sealed class AdminPart(
         }
 
         new ClusterActivity(node, TimeProvider.System).Serve(own, logins.Security);
+        new NodeReports(node, () => _services.Value.Sample(), (loggers as LineLoggerFactory)?.Recent).Serve(own);
         StartAdmin();
         RegistryEndpoint endpoint = new(node, _services, options, logins, budget, logger);
         _registryServer = new(node.Config, endpoint, logger);

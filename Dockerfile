@@ -6,7 +6,7 @@ ARG VERSION=1.0.0
 FROM ${SDK_IMAGE} AS sdk
 
 FROM ${BASE_IMAGE} AS build
-RUN apt-get -q update && apt-get -q -y install --no-install-recommends ca-certificates gcc libc6-dev zlib1g-dev
+RUN apt-get -q update && apt-get -q -y install --no-install-recommends ca-certificates gcc jq libc6-dev zlib1g-dev
 COPY --from=sdk /usr/share/dotnet /usr/share/dotnet
 ENV PATH=/usr/share/dotnet:$PATH DOTNET_SYSTEM_GLOBALIZATION_INVARIANT=1 DOTNET_CLI_TELEMETRY_OPTOUT=1
 # For a small VM: no C# compiler stays in memory beside the native one. That one does not fit into 4 GB, even with
@@ -19,7 +19,7 @@ COPY scripts/lib/common.sh scripts/lib/
 COPY src src
 ARG VERSION
 RUN sed -i "s|<Version>.*<|<Version>$VERSION<|" Directory.Build.props && bash scripts/publish.sh && rm -r artifacts/aot
-COPY CHANGELOG.md Dockerfile NOTICE ./
+COPY CHANGELOG.md Dockerfile LICENSE NOTICE ./
 COPY scripts scripts
 COPY packaging packaging
 RUN bash scripts/publish/image.sh --from artifacts/native

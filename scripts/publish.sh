@@ -4,6 +4,9 @@
 # publish.sh COMMAND makes a package. Each command has a --help.
 #   image       a container image that replaces apache/kafka, in artifacts/image
 #   deb         a Debian package with a systemd unit, in artifacts/deb
+#   archive     the binary in a .tar.gz, in artifacts/archive
+#   licenses    the licenses of the packages in the binary, which those three carry with a bill of materials
+#   tags        the image tags that the release of this commit may set
 #   manifests   the files in packaging/kubernetes, from the Helm chart
 set -euo pipefail
 # shellcheck source=scripts/lib/common.sh

@@ -79,9 +79,9 @@ jobs:
         run: |
           mkdir -p artifacts/release && cd artifacts/release
           docker save "kraftsharp:$VERSION" | gzip >"kraftsharp-$VERSION-image-$ARCHITECTURE.tar.gz"
-          docker run --rm kraftsharp-build tar -cz -C artifacts/native kraftsharp -C /source/packaging copyright -C /source NOTICE \
-            >"kraftsharp-$VERSION-linux-$ARCHITECTURE.tar.gz"
-          docker run --rm kraftsharp-build bash -ec 'scripts/publish.sh deb --from artifacts/native >&2; tar -cC artifacts/deb .' | tar -x
+          for kind in archive deb; do
+            docker run --rm kraftsharp-build bash -ec "scripts/publish.sh $kind --from artifacts/native >&2; tar -cC artifacts/$kind ." | tar -x
+          done
       - uses: actions/upload-artifact@v6
         with:
           name: ${{ matrix.architecture }}
@@ -98,10 +98,24 @@ jobs:
       id-token: write # for trusted publishing
     env:
       VERSION: ${{ needs.packages.outputs.version }}
+    defaults:
+      run:
+        shell: bash
+        working-directory: artifacts/release
     steps:
+      - uses: actions/checkout@v6
+        with:
+          fetch-depth: 0 # with the tags of all releases
+          persist-credentials: false
       - uses: actions/download-artifact@v7
         with:
           merge-multiple: true
+          path: artifacts/release
+      # This job chooses them, because it can be run again after a later release.
+      - name: Choose the tags that this release may move
+        run: |
+          tags=$(../../scripts/publish.sh tags | xargs)
+          echo "TAGS=$tags" >>"$GITHUB_ENV"
       # The login comes first, so that a wrong policy stops the job before it has published anything. The key lasts an hour.
       - name: Log in to NuGet by trusted publishing
         id: nuget
@@ -123,7 +137,8 @@ jobs:
             docker tag "kraftsharp:$VERSION" "$IMAGE:$VERSION-$architecture"
             docker push "$IMAGE:$VERSION-$architecture"
           done
-          docker buildx imagetools create --tag="$IMAGE":{"$VERSION","${VERSION%.*}",latest} "$IMAGE:$VERSION"-{amd64,arm64}
+          read -ra tags <<<"$TAGS"
+          docker buildx imagetools create "${tags[@]/#/--tag=$IMAGE:}" "$IMAGE:$VERSION"-{amd64,arm64}
           [ -z "$CHARTS" ] || helm push "kraftsharp-$VERSION.tgz" "$CHARTS"
       - name: Push the NuGet packages
         if: vars.RELEASE_NUGET
@@ -138,5 +153,7 @@ jobs:
           GH_TOKEN: ${{ github.token }}
         run: |
           sha256sum ./*.* >SHA256SUMS
+          latest=false
+          [[ $TAGS != *latest ]] || latest=true
           gh release create "$GITHUB_REF_NAME" ./* --repo "$GITHUB_REPOSITORY" --verify-tag --title "KRaftSharp $VERSION" \
-            --notes "See $GITHUB_SERVER_URL/$GITHUB_REPOSITORY/blob/$GITHUB_REF_NAME/CHANGELOG.md"
+            --latest="$latest" --notes "See $GITHUB_SERVER_URL/$GITHUB_REPOSITORY/blob/$GITHUB_REF_NAME/CHANGELOG.md"

@@ -9,7 +9,7 @@ PATH=$PATH:/usr/sbin:$artifacts/shellcheck/bin:$artifacts/seaweedfs/bin:$artifac
 
 # PACKAGE:PROGRAM, or PACKAGE:FOLDER for a library.
 debian_packages=(
-  kcat:kcat chromium:chromium prometheus:promtool prometheus:prometheus nodejs:node npm:npm
+  kcat:kcat jq:jq chromium:chromium prometheus:promtool prometheus:prometheus nodejs:node npm:npm
   krb5-admin-server:kadmin.local shellcheck:shellcheck postgresql:pg_ctlcluster
   mariadb-server-core:mariadbd mariadb-client-core:mariadb
   python3-confluent-kafka:/usr/lib/python3/dist-packages/confluent_kafka

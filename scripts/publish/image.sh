@@ -82,6 +82,18 @@ install_kafka() {
   if [ "$(id -u)" = 0 ]; then chown -R 1000:0 "${writable[@]/#/$tree/}"; fi
 }
 
+# Each Debian package brings its license, and is added to the bill of materials.
+list_system() {
+  local file name version system
+  system=$(sed -n 's/^ID=//p' "$tree/usr/lib/os-release")
+  for file in "$work"/apt/archives/*.deb; do
+    name=$(dpkg-deb --field "$file" Package) version=$(dpkg-deb --field "$file" Version)
+    [ -s "$tree/usr/share/doc/$name/copyright" ] || fail "the package $name has no license text in the image"
+    echo "$name $version pkg:deb/$system/${name//+/%2B}@${version//+/%2B}?arch=$(dpkg-deb --field "$file" Architecture)"
+  done >"$work/system"
+  add_components "$tree/usr/share/doc/kraftsharp/kraftsharp.cdx.json" library <"$work/system"
+}
+
 archive() { tar --sort=name --numeric-owner --group=0 "--mtime=@$SOURCE_DATE_EPOCH" "$@"; }
 digest() { sha256sum <"$1" | cut -d' ' -f1; }
 
@@ -155,6 +167,7 @@ JSON
 
 install_system
 install_kafka
+list_system
 write_layout
 replace_directory "$work/image" "$artifacts/image"
 echo "$artifacts/image/kraftsharp.tar $(($(wc -c <"$artifacts/image/kraftsharp.tar") / 1024)) KiB"

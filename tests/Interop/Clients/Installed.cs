@@ -8,6 +8,8 @@ internal static class Installed
 {
     public static string? Kcat => Missing("kcat", "kcat");
 
+    public static string? Jq => Missing("jq", "jq");
+
     public static string? Chromium => Missing("chromium", "chromium");
 
     public static string? Prometheus => Missing("promtool", "prometheus") ?? Missing("prometheus", "prometheus");

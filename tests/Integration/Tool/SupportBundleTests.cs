@@ -118,9 +118,10 @@ public sealed class SupportBundleTests : IDisposable
         files = Unpack();
         Assert.Equal(1, broken.Code);
         Assert.Contains("no-controller", files["cluster/health.json"]);
+        Assert.DoesNotContain("cluster/quorum.json", files.Keys);
         Assert.Contains("node.id=1", files["nodes/1/settings.properties"]);
         Assert.All(
-            (string[])["node 2 does not respond", "node 3 does not respond", "cluster/quorum.json"],
+            (string[])["node 2 does not respond", "node 3 does not respond"],
             gap => Assert.True(broken.Error.Contains(gap) && files["README.txt"].Contains(gap), broken.Error));
     }
 
@@ -142,7 +143,7 @@ public sealed class SupportBundleTests : IDisposable
         Assert.Equal("piped\n", files["logs/3.log"]);
         Assert.Contains("7", files["local/1/quorum-state"]);
         Assert.All(
-            (string[])["cluster/brokers.json", "logs/2.log", "it is not text", "logs/4.log", "kraftsharp-events.jsonl"],
+            (string[])["broker-settings.json", "logs/2.log", "it is not text", "logs/4.log", "kraftsharp-events.jsonl"],
             gap => Assert.True(run.Error.Contains(gap) && files["README.txt"].Contains(gap), $"{gap}: {run.Error}"));
         if (!OperatingSystem.IsWindows())
         {

@@ -56,11 +56,7 @@ public sealed class OwnMessageTests
         Pin(OwnMessages.RestartCheck, [55], "10000:0437");
         Pin(OwnMessages.StopNotice, [55], "10000:0537");
         Pin(OwnMessages.Health.Response, [123, 125], "10000:7B7D");
-        Pin(OwnMessages.ClusterActivity, [123, 125], "10200:017B7D");
-        Pin(OwnMessages.NodeActivity, [123, 125], "10200:027B7D");
-        Pin(OwnMessages.ValidationTrial, [123, 125], "10200:037B7D");
-        Pin(OwnMessages.ClusterReport, [], "10700:01");
-        Pin(OwnMessages.NodeReport, [], "10700:02");
+        PinReports();
         Pin(OwnMessages.MirrorStatus, [123, 125], "10100:017B7D");
         Pin(OwnMessages.MirrorCommand, [123, 125], "10100:027B7D");
         Pin(OwnMessages.MirrorForward, [123, 125], "10100:037B7D");
@@ -122,6 +118,15 @@ public sealed class OwnMessageTests
 
     private static string TextOf(TaggedFields fields) =>
         string.Join(' ', fields.Select(field => $"{field.Tag}:{Convert.ToHexString(field.Data.Span)}"));
+
+    private void PinReports()
+    {
+        Pin(OwnMessages.ClusterActivity, [123, 125], "10200:017B7D");
+        Pin(OwnMessages.NodeActivity, [123, 125], "10200:027B7D");
+        Pin(OwnMessages.ValidationTrial, [123, 125], "10200:037B7D");
+        Pin(OwnMessages.ClusterReport, [], "10700:01");
+        Pin(OwnMessages.NodeReport, [], "10700:02");
+    }
 
     private void PinThoseOfCoordinators()
     {

@@ -90,14 +90,15 @@ internal sealed class TransactionState(int partition, ShardTimers timers, Transa
     {
         TransactionMetadata? known = Find(producer.TransactionalId);
         ErrorCode error = TransactionRules.CheckProducer(known, producer);
-        return deferred.AfterPendingWrites(error != ErrorCode.None
+        PartitionErrors response = error != ErrorCode.None
             ? PartitionErrors.All(partitions, error)
             : new PartitionErrors(
             [
                 .. partitions.Select(partition => (partition, known!.Partitions.Contains(partition)
                     ? ErrorCode.None
                     : ErrorCode.TransactionAbortable)),
-            ]));
+            ]);
+        return Respond(deferred, response, response.Errors.Any(static entry => IsFinal(entry.Error)));
     }
 
     /// <summary>Completes a transaction after all its markers are written.</summary>
@@ -241,7 +242,7 @@ internal sealed class TransactionState(int partition, ShardTimers timers, Transa
             ? new TransactionResult(ErrorCode.None, reported.ProducerId, reported.ProducerEpoch)
             : new TransactionResult(transition.Error);
         return transition.Next is not { } next
-            ? deferred.AfterPendingWrites(response)
+            ? Respond(deferred, response, IsFinal(response.Error))
             : Write(
                 [next],
                 () =>
@@ -294,6 +295,20 @@ internal sealed class TransactionState(int partition, ShardTimers timers, Transa
 
         services.Markers.Send(new MarkerJob(partition, _epoch, prepared, Finished));
     }
+
+    /// <summary>Responds to a request that changes nothing.</summary>
+    /// <remarks>A broker can be replaced as coordinator before it learns of that, for example during a pause. If the
+    /// producer has begun a transaction or got an epoch at the successor, its next request looks wrong here, and the
+    /// error would end a healthy producer (KAFKA-21181). So such an error waits for the commit of a record, which a
+    /// replaced leader never achieves. The record deletes the empty transactional id, which no producer can have.
+    /// </remarks>
+    private static CoordinatorDecision Respond<T>(DeferredResponse<T> deferred, T response, bool isFinalError)
+        where T : class => isFinalError
+            ? deferred.After([CoordinatorRecord.Tombstone(new TransactionLogKey { TransactionalId = "" })], response)
+            : deferred.AfterPendingWrites(response);
+
+    /// <summary>True for an error of the rules after which the producer does not retry.</summary>
+    private static bool IsFinal(ErrorCode error) => error is not (ErrorCode.None or ErrorCode.ConcurrentTransactions);
 
     private static TransactionLogKey KeyOf(TransactionMetadata known) =>
         new() { TransactionalId = known.TransactionalId };

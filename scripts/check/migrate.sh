@@ -8,7 +8,8 @@
 #                              moves, on two of our nodes and one of Kafka; none may hang
 #   transactions               the same on three of our nodes; none may fail
 #   --tool BINARY              runs our nodes from this native binary
-# It needs Java 17, and Maven for the jars that it does not find. The server logs are in artifacts/migrate.
+# It needs Java 17, and Maven for the jars that it does not find. Until the next run, artifacts/migrate/WAY keeps the
+# server logs and each replica of the transaction log. For transactions, it also has client.log and story.txt.
 set -euo pipefail
 # shellcheck source=scripts/lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../lib/common.sh"

@@ -5,7 +5,8 @@ using KRaftSharp.Tests.Interop.Cluster;
 namespace KRaftSharp.Tests.Interop.Migration;
 
 /// <summary>Three brokers that can change their program and their config at each start, and keep their files.</summary>
-internal sealed class ChangingCluster : LocalNodes
+/// <param name="evidence">The directory in artifacts that gets the server logs and the transaction logs.</param>
+internal sealed class ChangingCluster(string evidence) : LocalNodes
 {
     public const string Ours = "KRaftSharp";
 
@@ -20,6 +21,8 @@ internal sealed class ChangingCluster : LocalNodes
     private readonly Dictionary<int, NodeProcess> _nodes = [];
 
     public static int[] Brokers => [1, 2, 3];
+
+    public string Evidence => evidence;
 
     public string ClusterId { get; set; } = new KRaftSharp.Protocol.Uuid(1, Random.Shared.NextInt64()).ToString();
 
@@ -97,6 +100,10 @@ internal sealed class ChangingCluster : LocalNodes
         await (await PrepareAsync(id, program, keys)).StartAsync();
     }
 
+    /// <summary>Adds a line to story.txt, with a time that can be compared with the logs.</summary>
+    public Task TellAsync(string what) =>
+        File.AppendAllLinesAsync(EvidenceFile("story.txt"), [$"{DateTime.Now:yyyy-MM-dd HH:mm:ss.fff} {what}"]);
+
     public Task SignalAsync(int id, string signal) => _nodes[id].SignalAsync(signal);
 
     /// <summary>Kills or stops a node, and starts the same program again after a while.</summary>
@@ -133,14 +140,32 @@ internal sealed class ChangingCluster : LocalNodes
             await node.KillAsync();
             await SaveOutputAsync(id);
         }
+
+        SaveTransactionLogs();
     }
 
     private static Task<string> JarsOfAsync(string version) =>
         Jars.ClassPathAsync($"kafka-{version}", version == Newest ? $"client-{Newest}" : "old-kafka", "libraries");
 
-    private Task SaveOutputAsync(int id) => File.AppendAllLinesAsync(
-        Path.Combine(Directory.CreateDirectory(Repository.ArtifactOf("migrate")).FullName, $"{PortBase}-{id}.log"),
-        _nodes.GetValueOrDefault(id)?.Output ?? []);
+    private Task SaveOutputAsync(int id) =>
+        File.AppendAllLinesAsync(EvidenceFile($"node-{id}.log"), _nodes.GetValueOrDefault(id)?.Output ?? []);
+
+    /// <summary>Copies the segments of each replica, which show the epochs that each coordinator has written.</summary>
+    private void SaveTransactionLogs()
+    {
+        string[] logs = Directory.GetDirectories(PathOf(), "__transaction_state-*", SearchOption.AllDirectories);
+        foreach (string segment in logs.SelectMany(log => Directory.GetFiles(log, "*.log")))
+        {
+            File.Copy(segment, EvidenceFile(Path.GetRelativePath(PathOf(), segment)), overwrite: true);
+        }
+    }
+
+    private string EvidenceFile(string name)
+    {
+        string path = Path.Combine(Repository.ArtifactOf(evidence), name);
+        Directory.CreateDirectory(Path.GetDirectoryName(path)!);
+        return path;
+    }
 
     private async Task StartBrokersAsync(Func<int, string> programOf, Func<int, string> keysOf)
     {

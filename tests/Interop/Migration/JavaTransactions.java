@@ -1,6 +1,7 @@
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.time.Duration;
+import java.time.LocalDateTime;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -81,6 +82,7 @@ public class JavaTransactions {
                     ended.addAndGet(id, isUsable ? 1 : 0);
                 }
             } catch (RuntimeException | InterruptedException error) {
+                log(id, error);
                 failures.add("producer " + id + ": " + error + ", " + error.getCause());
                 return;
             }
@@ -103,6 +105,7 @@ public class JavaTransactions {
                 send.get();
             }
         } catch (KafkaException | ExecutionException error) {
+            log(id, error);
             failedTransactions.add(error + ", " + error.getCause());
             return false;
         }
@@ -116,6 +119,12 @@ public class JavaTransactions {
             committed.computeIfAbsent(id + "@" + partition, key -> new ArrayList<>()).add(number);
         }
         return true;
+    }
+
+    // The stack shows which call has failed, and the time finds the place in the logs of the nodes.
+    private static synchronized void log(int id, Exception error) {
+        System.err.println(LocalDateTime.now() + " FAILED producer-" + id + ", transaction " + (ended.get(id) + 1));
+        error.printStackTrace();
     }
 
     @SuppressWarnings("removal")

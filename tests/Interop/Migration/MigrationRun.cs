@@ -33,7 +33,8 @@ internal sealed class MigrationRun(ChangingCluster old, ChangingCluster target, 
         Assert.True(names.All(Ways.ContainsKey), $"unknown way (known: {string.Join(", ", Ways.Keys)})");
         foreach (string name in names.Length > 0 ? names : [.. Ways.Keys])
         {
-            ChangingCluster old = new() { NativeBinary = nativeBinary }, target = new() { NativeBinary = nativeBinary };
+            ChangingCluster old = new($"migrate/{name}") { NativeBinary = nativeBinary };
+            ChangingCluster target = new($"migrate/{name}/target") { NativeBinary = nativeBinary };
             using Orders orders = new();
             try
             {

@@ -29,7 +29,7 @@ internal sealed class TransactionRun(ChangingCluster cluster, string thirdProgra
     ];
 
     private readonly Random _random = new();
-    private readonly Jvm _jvm = new("transactions", cluster.PathOf());
+    private readonly Jvm _jvm = new("client", cluster.PathOf(), cluster.Evidence);
     private int[] _ended = new int[Producers];
 
     public async Task<string> RunAsync()
@@ -71,7 +71,9 @@ internal sealed class TransactionRun(ChangingCluster cluster, string thirdProgra
             // Five faults and three nodes: each node meets each fault within 15 steps.
             int node = Brokers[count % Brokers.Length];
             (string name, Func<int, Task> inject) = faults[count % faults.Length];
+            await cluster.TellAsync($"{name} of node {node} begins");
             await inject(node);
+            await cluster.TellAsync($"{name} of node {node} has ended");
             await cluster.WaitForReplicasAsync();
             await ExpectProgressAsync($"{name} of node {node}");
         }

@@ -3,13 +3,14 @@ using KRaftSharp.Tests.Interop.Cluster;
 
 namespace KRaftSharp.Tests.Interop.Stack;
 
-/// <summary>A small Java process that can start again. Its log output goes to artifacts/stack.</summary>
-internal sealed class Jvm(string name, string folder)
+/// <summary>A small Java process that can start again.</summary>
+/// <param name="logs">The directory in artifacts for its log output.</param>
+internal sealed class Jvm(string name, string folder, string logs = "stack")
 {
     private static readonly string[] Cheap = ["-Xmx400M", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"];
 
     private readonly string _log =
-        Path.Combine(Directory.CreateDirectory(Repository.ArtifactOf("stack")).FullName, $"{name}.log");
+        Path.Combine(Directory.CreateDirectory(Repository.ArtifactOf(logs)).FullName, $"{name}.log");
 
     private string _classPath = "";
     private Process? _process;

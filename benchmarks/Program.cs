@@ -182,12 +182,6 @@ if (args is ["floor", ..])
     return await LoopbackFloor.RunAsync(args[1..]);
 }
 
-// "soak SERVERS SECONDS FILE": producers and groups, for scripts/soak.sh client.
-if (args is ["soak", ..])
-{
-    return await ClientSoak.RunAsync(args[1..]);
-}
-
 // "greedy TOOL SECONDS [PATTERN...]": a producer's latency beside a greedy client, on a node capped at 1 GB.
 if (args is ["greedy", ..])
 {

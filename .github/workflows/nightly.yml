@@ -139,14 +139,18 @@ jobs:
           - name: kafka-tools
             command: scripts/check.sh kafka-tools
             kafka: true
-          - name: soak-client
-            command: scripts/soak.sh client && scripts/soak.sh compaction && scripts/soak.sh operations
+          - name: endurance
+            command: scripts/soak.sh endurance --minutes 120
+            packages: gcc libc6-dev zlib1g-dev e2fsprogs
+            kafka: true
+          - name: soak-operations
+            command: scripts/soak.sh operations
             kafka: true
           - name: soak-service
             command: scripts/soak.sh service && scripts/soak.sh queue && scripts/soak.sh worker && scripts/soak.sh outbox
             kafka: true
           - name: soak-java
-            command: scripts/soak.sh groups java && scripts/soak.sh exactly-once java && scripts/soak.sh share
+            command: scripts/soak.sh groups java && scripts/soak.sh share
             kafka: true
           - name: soak-mixed
             command: scripts/soak.sh mixed together && scripts/soak.sh mixed move
@@ -182,10 +186,15 @@ jobs:
           name: chaos
           path: artifacts/chaos
       - uses: actions/upload-artifact@v6
-        if: failure() && matrix.name == 'stack'
+        if: always() && matrix.name == 'endurance'
         with:
-          name: stack
-          path: artifacts/stack
+          name: endurance
+          path: artifacts/endurance/*/*.*
+      - uses: actions/upload-artifact@v6
+        if: failure() && (matrix.name == 'stack' || matrix.name == 'migrate')
+        with:
+          name: ${{ matrix.name }}
+          path: artifacts/${{ matrix.name }}
       - uses: actions/upload-artifact@v6
         if: failure() && matrix.name == 'platforms'
         with:

@@ -1,7 +1,6 @@
 # shellcheck shell=bash
 # Shared functions of the soak scenarios. Source it after common.sh.
 
-tab=$(printf '\t')
 input=$root/samples/flights.tsv.gz keep=''
 export SESSION_MS=6000 # the session timeout of group members
 
@@ -33,12 +32,6 @@ create_topic() {
 produce() { "$root/scripts/kraftsharp" produce "$1" -b "$bootstrap" --key-separator '\t'; }
 produce_input() { gzip -dc "$input" | produce "$1"; }
 
-# group_lag ADMIN-URL GROUP: prints the total lag, or nothing if it is unavailable.
-group_lag() {
-  curl --noproxy '*' -s --max-time 3 "$1/v3/clusters/$(cat "$KRAFTSHARP_DATA/cluster-id")/consumer-groups/$2/lag-summary" |
-    sed -n 's/.*"total_lag":\(-\{0,1\}[0-9]*\).*/\1/p' || true
-}
-
 # group_size GROUP: prints the member count of a group of any type.
 group_size() { curl --noproxy '*' -s --max-time 3 "$admin/v1/groups/$1" | grep -o '"client_id"' | wc -l || true; }
 
@@ -59,10 +52,4 @@ wait_for_members() {
     [ "$SECONDS" -lt "$deadline" ] || fail "the group has $now members, not $2: $(tail -qn 2 "$work"/errors-*)"
     sleep 0.5
   done
-}
-
-# same_as_input FILE [FILTER]: true if FILE has the filtered input lines, in the same order per key.
-same_as_input() {
-  LC_ALL=C sort -s -t "$tab" -k1,1 "$1" >"$1.sorted"
-  gzip -dc "$input" | "${2:-cat}" | LC_ALL=C sort -s -t "$tab" -k1,1 | diff - "$1.sorted" >"$1.diff"
 }

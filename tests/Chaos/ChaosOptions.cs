@@ -3,7 +3,7 @@ using KRaftSharp.Chaos.Faults;
 
 namespace KRaftSharp.Chaos;
 
-/// <summary>The command line of scripts/check.sh chaos.</summary>
+/// <summary>The command line of scripts/check.sh chaos and scripts/soak.sh endurance.</summary>
 internal sealed record ChaosOptions
 {
     public double Minutes { get; private init; } = 2;
@@ -25,6 +25,12 @@ internal sealed record ChaosOptions
     /// <summary>True to stop single threads and kill nodes, without other faults.</summary>
     public bool StopsThreads { get; private init; }
 
+    /// <summary>True for the endurance run, whose nodes have default settings and TLS.</summary>
+    public bool IsEnduring { get; private init; }
+
+    /// <summary>The jars of Apache Kafka, for the Java client of the endurance run.</summary>
+    public string? JavaClassPath { get; private init; }
+
     /// <summary>The faults to inject; null for all.</summary>
     public IReadOnlyList<FaultKind>? Faults { get; private init; }
 
@@ -33,13 +39,19 @@ internal sealed record ChaosOptions
 
     public bool IsLoopback { get; private init; }
 
-    /// <summary>True to truncate one partition on every node at the end. The checker must report the loss.</summary>
+    /// <summary>True to lose acknowledged records on purpose. The run must report the loss.</summary>
     public bool PlantsLoss { get; private init; }
+
+    /// <summary>True to make a node grow on purpose. The endurance run must report the drift.</summary>
+    public bool PlantsLeak { get; private init; }
 
     /// <summary>The data directory of the nodes. It is kept only after a violation.</summary>
     public string Data { get; private init; } = Path.Combine(Path.GetTempPath(), "kraftsharp-chaos");
 
     public string Report { get; private init; } = "chaos-report";
+
+    /// <summary>The directory of the CA and the nodes' certificate.</summary>
+    public string Certificates => Path.Combine(Report, "tls");
 
     /// <summary>The program and its first arguments.</summary>
     public string[] Tool { get; private init; } = ["kraftsharp"];
@@ -64,6 +76,8 @@ internal sealed record ChaosOptions
                 "--rolling" => options with { IsRolling = true },
                 "--balance" => options with { IsBalancing = true, IsLoopback = true },
                 "--threads" => options with { StopsThreads = true, IsLoopback = true },
+                "--endurance" => options with { IsEnduring = true, IsLoopback = true },
+                "--plant-leak" => options with { PlantsLeak = true },
                 "--loopback" => options with { IsLoopback = true },
                 "--btrfs" => options with { UsesBtrfs = true },
                 "--plant-loss" => options with { PlantsLoss = true },
@@ -114,6 +128,7 @@ internal sealed record ChaosOptions
         "--data" when value.Length > 0 => this with { Data = Path.GetFullPath(value) },
         "--report" when value.Length > 0 => this with { Report = Path.GetFullPath(value) },
         "--tool" when value.Length > 0 => this with { Tool = CommandOf(value) },
+        "--java" when value.Length > 0 => this with { JavaClassPath = value },
         "--old-tool" when value.Length > 0 => this with { OldTool = CommandOf(value) },
         _ => null,
     };

@@ -1,3 +1,5 @@
+using System.Runtime.InteropServices;
+using KRaftSharp.Chaos.Endurance;
 using KRaftSharp.Chaos.Threads;
 
 namespace KRaftSharp.Chaos;
@@ -17,8 +19,19 @@ internal static class Program
             pressed.Cancel = true;
             interrupted.Cancel();
         };
+        using PosixSignalRegistration terminated = PosixSignalRegistration.Create(PosixSignal.SIGTERM, signal =>
+        {
+            signal.Cancel = true;
+            interrupted.Cancel();
+        });
         try
         {
+            if (options.IsEnduring)
+            {
+                await using EnduranceRun run = new(options);
+                return await run.RunAsync(interrupted.Token);
+            }
+
             return options.StopsThreads
                 ? await new ThreadsRun(options).RunAsync(interrupted.Token)
                 : await new ChaosRun(options).RunAsync(interrupted.Token);

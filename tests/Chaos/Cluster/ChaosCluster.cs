@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Globalization;
 using System.Text.Json;
 using KRaftSharp.Chaos.Report;
 
@@ -37,14 +38,19 @@ internal sealed class ChaosCluster : IAsyncDisposable
     /// <summary>Errors outside the history, such as a cluster that did not recover.</summary>
     public List<string> Errors { get; } = [];
 
+    /// <summary>True to leave the data directory behind, as evidence.</summary>
+    public bool KeepsData { get; set; }
+
     public long NowMs => _clock.ElapsedMilliseconds;
 
     public string Bootstrap => string.Join(',', Nodes.Select(node => node.Address));
 
     private string Token { get; }
 
-    /// <summary>The run with stopped threads shares its machine with other tests, so it does not judge speed.</summary>
-    private TimeSpan RecoveryLimit => _options.StopsThreads ? StartLimit : TimeSpan.FromSeconds(60);
+    /// <summary>The run with stopped threads shares its machine with other tests, and one slow moment must
+    /// not end hours of endurance. So neither judges the speed of a recovery.</summary>
+    private TimeSpan RecoveryLimit =>
+        _options.StopsThreads || _options.IsEnduring ? StartLimit : TimeSpan.FromSeconds(60);
 
     public async Task StartAsync(CancellationToken cancellation)
     {
@@ -120,6 +126,14 @@ internal sealed class ChaosCluster : IAsyncDisposable
         }
     }
 
+    /// <summary>Returns the value of a metric that has one sample.</summary>
+    public async Task<double> MetricAsync(ChaosNode node, string name, CancellationToken cancellation)
+    {
+        string text = await _http.GetStringAsync(new Uri(node.AdminUrl + "/metrics"), cancellation);
+        string sample = text.Split('\n').First(line => line.StartsWith(name, StringComparison.Ordinal));
+        return double.Parse(sample.Split(' ')[^1], CultureInfo.InvariantCulture);
+    }
+
     /// <summary>Returns the invariants that the nodes report as violated, or have logged before a restart.</summary>
     public async Task<IReadOnlyList<string>> BrokenInvariantsAsync(CancellationToken cancellation)
     {
@@ -145,11 +159,11 @@ internal sealed class ChaosCluster : IAsyncDisposable
         {
             foreach (ChaosNode node in Nodes)
             {
-                node.Remove(keepsData: false);
+                node.Remove();
             }
 
             Place.Dispose();
-            if (Directory.Exists(_options.Data))
+            if (!KeepsData && Directory.Exists(_options.Data))
             {
                 Directory.Delete(_options.Data, recursive: true);
             }

@@ -34,6 +34,8 @@ internal sealed class ChaosNode(int id, INodeNetwork place, ChaosOptions options
 
     public string LogFile => Path.Combine(options.Report, $"node-{id}.log");
 
+    public string LogDirectory => Path.Combine(Directory, "log");
+
     private string[] NextTool => options.OldTool is { } old && _starts % 2 == 0 ? old : options.Tool;
 
     private string Directory => Path.Combine(options.Data, $"{id}");
@@ -48,13 +50,33 @@ internal sealed class ChaosNode(int id, INodeNetwork place, ChaosOptions options
         "remote.log.manager.task.interval.ms=1000", "rlmm.config.remote.log.metadata.topic.num.partitions=2",
     ];
 
-    public string FolderOf(string partition) => Path.Combine(Directory, "log", partition);
+    private string[] ChaosConfigs =>
+    [
+        "default.replication.factor=3", "offsets.topic.replication.factor=3",
+        "transaction.state.log.replication.factor=3", "min.insync.replicas=2", "log.segment.bytes=16777216",
+        "log.index.size.max.bytes=262144", "offsets.topic.num.partitions=4", "transaction.state.log.num.partitions=3",
+        .. options.DamagesFiles ? DamageConfigs : [],
+        .. options.StopsThreads ? ThreadsConfigs : [],
+    ];
+
+    private string[] TlsConfigs =>
+    [
+        "listener.security.protocol.map=SSL:SSL,CONTROLLER:SSL", "inter.broker.listener.name=SSL",
+        "ssl.keystore.type=PEM", $"ssl.keystore.location={options.Certificates}/node.pem",
+        "ssl.truststore.type=PEM", $"ssl.truststore.location={options.Certificates}/ca.pem",
+    ];
+
+    public string FolderOf(string partition) => Path.Combine(LogDirectory, partition);
 
     /// <summary>Writes its files and formats its disk.</summary>
     /// <param name="token">The token of the admin endpoint.</param>
     public void Prepare(int count, string clusterId, string token)
     {
-        if (!options.StopsThreads)
+        if (options.IsEnduring)
+        {
+            Disk.MountOnRealDisk();
+        }
+        else if (!options.StopsThreads)
         {
             Disk.Mount();
         }
@@ -68,21 +90,12 @@ internal sealed class ChaosNode(int id, INodeNetwork place, ChaosOptions options
             id <= count ? "process.roles=broker,controller" : "process.roles=broker",
             $"node.id={id}",
             $"controller.quorum.voters={voters}",
-            $"listeners=PLAINTEXT://{host}:{place.BrokerPortOf(id)}{asVoter}",
+            $"listeners={(options.IsEnduring ? "SSL" : "PLAINTEXT")}://{host}:{place.BrokerPortOf(id)}{asVoter}",
             "controller.listener.names=CONTROLLER",
-            $"log.dirs={Directory}/log",
-            "default.replication.factor=3",
-            "offsets.topic.replication.factor=3",
-            "transaction.state.log.replication.factor=3",
-            "min.insync.replicas=2",
-            "log.segment.bytes=16777216",
-            "log.index.size.max.bytes=262144",
-            "offsets.topic.num.partitions=4",
-            "transaction.state.log.num.partitions=3",
+            $"log.dirs={LogDirectory}",
             $"kraftsharp.admin.listeners={AdminUrl}",
             $"kraftsharp.admin.tokens=reader:{token}",
-            .. options.DamagesFiles ? DamageConfigs : [],
-            .. options.StopsThreads ? ThreadsConfigs : [],
+            .. options.IsEnduring ? TlsConfigs : ChaosConfigs,
         ]);
         Shell.Do([.. NextTool, "storage", "format", "--cluster-id", clusterId, "--config", ConfigFile]);
     }
@@ -101,8 +114,7 @@ internal sealed class ChaosNode(int id, INodeNetwork place, ChaosOptions options
         string[] command = [.. place.PrefixOf(id), .. clock, .. NextTool, "server", "--config", ConfigFile];
         File.AppendAllLines(LogFile, [$"starting {string.Join(' ', NextTool)}"]);
         _starts++;
-        ProcessStartInfo start = new("/bin/sh", ["-c", $"exec \"$@\" >>'{LogFile}' 2>&1", "sh", .. command]);
-        _process = Process.Start(start);
+        _process = Shell.Start(LogFile, command);
     }
 
     public void Kill() => Signal("KILL");
@@ -135,7 +147,7 @@ internal sealed class ChaosNode(int id, INodeNetwork place, ChaosOptions options
         return lost;
     }
 
-    public void Remove(bool keepsData)
+    public void Remove()
     {
         Disk.Thaw(); // a process that waits for a frozen disk cannot be killed
         if (IsRunning)
@@ -145,10 +157,7 @@ internal sealed class ChaosNode(int id, INodeNetwork place, ChaosOptions options
             _process!.WaitForExit();
         }
 
-        if (!keepsData)
-        {
-            Disk.Unmount();
-        }
+        Disk.Unmount();
     }
 
     private void Signal(string name)

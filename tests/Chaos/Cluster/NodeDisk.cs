@@ -1,11 +1,18 @@
+using System.Runtime.InteropServices;
+using Microsoft.Win32.SafeHandles;
+
 namespace KRaftSharp.Chaos.Cluster;
 
-/// <summary>A small file system in memory for one node, which can be filled and frozen.</summary>
+/// <summary>A small file system for one node, which can be filled, frozen, and cut off from power.</summary>
 /// <remarks>It is ext4 or Btrfs on a loop device if possible, because tmpfs cannot be frozen.</remarks>
-internal sealed class NodeDisk(string directory, bool isBtrfs)
+internal sealed partial class NodeDisk(string directory, bool isBtrfs)
 {
     private const string Size = "768m";
     private const int BlockBytes = 4096;
+
+    // EXT4_IOC_SHUTDOWN and EXT4_GOING_FLAGS_NOLOGFLUSH: ext4 stops at once, and writes neither data nor its journal.
+    private const uint Shutdown = 0x8004587D;
+    private const uint WithoutFlush = 2;
 
     private readonly string _device = directory + ".device";
 
@@ -21,6 +28,7 @@ internal sealed class NodeDisk(string directory, bool isBtrfs)
 
     private string Image => Path.Combine(_device, "image");
 
+    /// <summary>Mounts a file system whose image is in memory.</summary>
     public void Mount()
     {
         Directory.CreateDirectory(directory);
@@ -36,6 +44,40 @@ internal sealed class NodeDisk(string directory, bool isBtrfs)
         }
 
         IsMounted = CanFreeze || Shell.Try("mount", "-t", "tmpfs", "-o", $"size={Size}", "none", directory);
+    }
+
+    /// <summary>Mounts ext4 on a sparse image next to the directory, so that a flush reaches a real disk.</summary>
+    public void MountOnRealDisk()
+    {
+        Directory.CreateDirectory(directory);
+        Directory.CreateDirectory(_device);
+        Shell.Do("mkfs.ext4", "-q", "-m", "0", Image, "8g");
+        MountImage();
+    }
+
+    /// <summary>Discards all that has not been flushed, and mounts the disk again. The node must be dead.</summary>
+    /// <exception cref="InvalidOperationException">A write without a flush has survived.</exception>
+    public void CutPower()
+    {
+        string canary = Path.Combine(directory, "unflushed");
+        using (SafeFileHandle file = File.OpenHandle(canary, FileMode.CreateNew, FileAccess.Write))
+        {
+            RandomAccess.Write(file, "lost"u8, fileOffset: 0);
+            if (Ioctl(file, Shutdown, WithoutFlush) != 0)
+            {
+                throw new InvalidOperationException(
+                    $"cannot cut the power of {directory}: {Marshal.GetLastPInvokeErrorMessage()}");
+            }
+        }
+
+        Shell.Do("umount", directory);
+        MountImage();
+        if (new FileInfo(canary) is { Exists: true, Length: > 0 })
+        {
+            throw new InvalidOperationException($"{canary} has survived a power cut, so the cut proves nothing");
+        }
+
+        File.Delete(canary);
     }
 
     /// <summary>On Btrfs it fills a quota, so the disk reports room and preallocations fail.</summary>
@@ -101,4 +143,9 @@ internal sealed class NodeDisk(string directory, bool isBtrfs)
         Shell.Try("umount", directory);
         Shell.Try("umount", "--lazy", _device); // the loop device releases its image a moment later
     }
+
+    [LibraryImport("libc", EntryPoint = "ioctl", SetLastError = true)]
+    private static partial int Ioctl(SafeFileHandle file, nuint request, in uint flags);
+
+    private void MountImage() => Shell.Do("mount", "-o", "loop,discard", Image, directory);
 }

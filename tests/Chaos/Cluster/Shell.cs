@@ -8,19 +8,21 @@ internal static class Shell
     private const int LimitMs = 20_000;
 
     /// <summary>Returns true if the command succeeds.</summary>
-    public static bool Try(params string[] command) => Run(command, out _);
+    public static bool Try(params string[] command) => Run(command, out _, out _);
 
+    /// <summary>Returns the standard output.</summary>
     /// <exception cref="InvalidOperationException">The command failed.</exception>
-    public static void Do(params string[] command)
-    {
-        if (!Run(command, out string errors))
-        {
-            throw new InvalidOperationException($"{string.Join(' ', command)}: {errors.Trim()}");
-        }
-    }
+    public static string Do(params string[] command) => Run(command, out string output, out string errors)
+        ? output
+        : throw new InvalidOperationException($"{string.Join(' ', command)}: {(output + errors).Trim()}");
 
-    private static bool Run(string[] command, out string errors)
+    /// <summary>Starts a program that appends all its output to a file.</summary>
+    public static Process Start(string log, params string[] command) =>
+        Process.Start("/bin/sh", ["-c", "exec \"$@\" >>\"$0\" 2>&1", log, .. command]);
+
+    private static bool Run(string[] command, out string output, out string errors)
     {
+        output = "";
         errors = "";
         try
         {
@@ -29,7 +31,7 @@ internal static class Shell
                 RedirectStandardOutput = true,
                 RedirectStandardError = true,
             })!;
-            Task<string> output = process.StandardOutput.ReadToEndAsync();
+            Task<string> printed = process.StandardOutput.ReadToEndAsync();
             errors = process.StandardError.ReadToEnd();
             if (!process.WaitForExit(LimitMs))
             {
@@ -37,7 +39,7 @@ internal static class Shell
                 return false;
             }
 
-            _ = output;
+            output = printed.GetAwaiter().GetResult();
             return process.ExitCode == 0;
         }
         catch (System.ComponentModel.Win32Exception missing)

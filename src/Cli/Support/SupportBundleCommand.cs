@@ -1,5 +1,6 @@
 using System.CommandLine;
 using KRaftSharp.Cli.Output;
+using KRaftSharp.Log.Storage;
 using KRaftSharp.Operations;
 using KRaftSharp.Server.Hosting;
 
@@ -67,7 +68,7 @@ internal sealed class SupportBundleCommand
         }
         catch
         {
-            File.Delete(path);
+            BusyFiles.Delete(path);
             throw;
         }
     }

@@ -9,11 +9,10 @@ internal static partial class StandardOutput
     private const short PollOut = 0x4;
     private const short PollErrorOrHangUp = 0x8 | 0x10;
     private const nuint BytesToRead = 0x541B; // FIONREAD
+    private const int PipeSize = 1032; // F_GETPIPE_SZ, which fails for all but a pipe, with or without a name
 
     /// <summary>False for a terminal. Only Linux also tells a file from a pipe.</summary>
-    public static bool MayBePipe => OperatingSystem.IsLinux()
-        ? new FileInfo("/proc/self/fd/1").LinkTarget?.StartsWith("pipe:", StringComparison.Ordinal) == true
-        : Console.IsOutputRedirected;
+    public static bool MayBePipe => OperatingSystem.IsLinux() ? Ask(1, PipeSize) > 0 : Console.IsOutputRedirected;
 
     /// <summary>Returns the bytes in the pipe that its reader has not taken. Only Linux tells them to the writer.
     /// </summary>
@@ -33,6 +32,9 @@ internal static partial class StandardOutput
 
     [LibraryImport("libc", EntryPoint = "ioctl")]
     private static partial int Control(int descriptor, nuint request, out int result);
+
+    [LibraryImport("libc", EntryPoint = "fcntl")]
+    private static partial int Ask(int descriptor, int command);
 
     [StructLayout(LayoutKind.Sequential)]
     private struct PollEntry

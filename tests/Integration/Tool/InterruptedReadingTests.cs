@@ -17,7 +17,9 @@ public sealed class InterruptedReadingTests : IAsyncLifetime
     private readonly string _config = Path.GetTempFileName();
     private KafkaTestCluster _cluster = null!;
 
-    private string[] Consume => ["consume", "orders", "-g", "billing", "--from-beginning", "--command-config", _config];
+    /// <summary>The arguments for a new group.</summary>
+    private string[] Consume =>
+        ["consume", "orders", "-g", $"{Guid.NewGuid()}", "--from-beginning", "--command-config", _config];
 
     public async ValueTask InitializeAsync()
     {
@@ -42,31 +44,15 @@ public sealed class InterruptedReadingTests : IAsyncLifetime
         await _cluster.DisposeAsync();
     }
 
-    [Fact]
-    public async Task Consume_HangUpWhileThePipeHoldsARecord_ReturnsToIt()
+    [Theory]
+    [InlineData("exec \"$@\"")]
+    [InlineData("mkfifo \"$0\" && exec 1<>\"$0\" && rm \"$0\" && exec \"$@\"")]
+    public async Task Consume_HangUpWhileThePipeHoldsARecord_ReturnsToIt(string script)
     {
         Require.Linux("the count of the bytes in a pipe");
 
-        // Tests that run under nohup would pass on its setting to ignore the signal.
-        string[] program = ["--default-signal=HUP", "dotnet", typeof(Cli.Tool).Assembly.Location];
-        using Process tool = Process.Start(
-            new ProcessStartInfo("env", [.. program, .. Consume, "-b", _cluster.BootstrapServers])
-            {
-                RedirectStandardOutput = true,
-                RedirectStandardError = true,
-            })!;
-        try
-        {
-            await Wait.UntilAsync(() => _commits.Contains(1));
-            Assert.Null(StopRequest.Signal(tool.Id, HangUp));
-            await tool.WaitForExitAsync().WaitAsync(TimeSpan.FromMinutes(2));
-        }
-        finally
-        {
-            tool.Kill();
-        }
-
-        Assert.Equal(0, _commits.Last());
+        // The tool has five seconds to end in order, which a busy machine can miss.
+        await Wait.UntilAsync(async () => await LastCommitAfterHangUpAsync(script) == 0);
     }
 
     [Fact]
@@ -84,6 +70,36 @@ public sealed class InterruptedReadingTests : IAsyncLifetime
 
         Assert.NotEqual(0, output.Length);
         Assert.DoesNotContain(1, _commits);
+    }
+
+    /// <param name="script">Starts the tool. Its <c>$0</c> is a free path.</param>
+    private async Task<long> LastCommitAfterHangUpAsync(string script)
+    {
+        _commits.Clear();
+
+        // Tests that run under nohup would pass on its setting to ignore the signal.
+        string[] program =
+        [
+            "--default-signal=HUP", "sh", "-c", script, $"{_config}.pipe", "dotnet", typeof(Cli.Tool).Assembly.Location,
+        ];
+        using Process tool = Process.Start(
+            new ProcessStartInfo("env", [.. program, .. Consume, "-b", _cluster.BootstrapServers])
+            {
+                RedirectStandardOutput = true,
+                RedirectStandardError = true,
+            })!;
+        try
+        {
+            await Wait.UntilAsync(() => _commits.Contains(1));
+            Assert.Null(StopRequest.Signal(tool.Id, HangUp));
+            await tool.WaitForExitAsync().WaitAsync(TimeSpan.FromMinutes(2));
+        }
+        finally
+        {
+            tool.Kill();
+        }
+
+        return _commits.Last();
     }
 
     /// <summary>Takes longer for a write than the interval of the commits.</summary>

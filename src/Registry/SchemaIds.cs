@@ -23,6 +23,13 @@ public sealed class SchemaIds
         }
     }
 
+    /// <summary>Returns the subject of a topic's keys or values, and the type of its latest version, such as AVRO.
+    /// Returns null if there is no such subject.</summary>
+    public (string Subject, string Type)? Find(SubjectRule rule) =>
+        rule.SubjectIn(_state, typeName: null) is { } subject && _state.Latest(subject) is { } latest
+            ? (subject, latest.Content.Type)
+            : null;
+
     /// <summary>Returns the ids of this registry that the other one lacks, or uses for a different schema
     /// (<c>IsTaken</c>).</summary>
     public IEnumerable<(int Id, string Subject, bool IsTaken)> Except(SchemaIds other) =>

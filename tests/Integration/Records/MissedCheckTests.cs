@@ -1,5 +1,6 @@
 using System.Text;
 using KRaftSharp.Client.Admin;
+using KRaftSharp.Client.SchemaRegistry;
 using KRaftSharp.Protocol;
 using KRaftSharp.Quorum.Configs;
 using KRaftSharp.Testing;
@@ -61,7 +62,7 @@ public sealed class MissedCheckTests
     }
 
     [Fact]
-    public async Task Produce_AdvertisedRegistryIsDown_WritesOnlyWhileTheClusterHasNoSchemas()
+    public async Task Produce_AdvertisedRegistryIsDown_FindsTheSubjectInItsTopic()
     {
         await using KafkaTestCluster cluster = await KafkaTestCluster.StartAsync(new TestClusterOptions
         {
@@ -72,13 +73,23 @@ public sealed class MissedCheckTests
             },
         });
         Assert.Equal(0, (await RunAsync(cluster, "produce first", "tea")).Code);
-        await cluster.CreateTopicAsync("_schemas");
+        Uri hidden = new(new(cluster.Nodes[0].Server!.AdminAddresses[0]), "/v1/schema-registry");
+        using SchemaRegistryClient registry = new(new SchemaRegistryOptions { Urls = hidden.AbsoluteUri });
+        await registry.RegisterAsync("orders-value", new SchemaDefinition(SchemaType.Avro, "\"int\""));
         await cluster.CreateTopicAsync("orders");
+        await cluster.CreateTopicAsync("notes");
+        string other = $"--registry http://127.0.0.1:{TestServer.FreePort()}";
 
-        ToolRun run = await RunAsync(cluster, "produce orders", "tea");
+        ToolRun refused = await RunAsync(cluster, "produce orders", "tea");
+        ToolRun elsewhere = await RunAsync(cluster, $"produce notes {other}", "tea");
+        ToolRun written = await RunAsync(cluster, "produce notes", "tea");
+        using IDisposable denied = cluster.Faults.Fail(ApiKey.Fetch, ErrorCode.TopicAuthorizationFailed);
+        ToolRun unknown = await RunAsync(cluster, "produce orders", "tea");
 
-        Assert.Contains("the schema registry gave no answer", run.Error);
-        Assert.Empty(await cluster.ReadAllAsync("orders"));
+        Assert.Contains("--format avro,", refused.Error);
+        Assert.Contains("the schema registry gave no answer", elsewhere.Error);
+        Assert.True(written.Code == 0, written.Error);
+        Assert.Contains("the schema registry gave no answer", unknown.Error);
     }
 
     [Theory]
@@ -96,6 +107,7 @@ public sealed class MissedCheckTests
         await cluster.CreateTopicAsync("_schemas");
         TimeSpan delay = hasAddress ? TimeSpan.FromSeconds(4) : TimeSpan.FromHours(1);
         using IDisposable slow = cluster.Faults.Delay(ApiKey.DescribeConfigs, delay, times: 1);
+        using IDisposable denied = cluster.Faults.Fail(ApiKey.ListOffsets, ErrorCode.TopicAuthorizationFailed);
 
         ToolRun run = await RunAsync(cluster, "produce orders", "tea");
 

@@ -3,6 +3,7 @@ using KRaftSharp.Cli.Subjects;
 using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Client.SchemaRegistry;
+using KRaftSharp.Operations.Copying;
 using KRaftSharp.Protocol;
 using KRaftSharp.Quorum.Topics;
 using KRaftSharp.Registry.State;
@@ -133,15 +134,23 @@ internal sealed class RemoteSchemas(ToolContext context, RegistryOption option, 
 
     /// <summary>Looks again, and with patience, for a subject that an outage has hidden. Returns null if the outage
     /// lasts. A registry at an unknown address has no outage, because no wait would help.</summary>
-    public async Task<TopicSubject?> CompleteAsync(TopicSubject first, string topic, bool isKey)
+    public async Task<TopicSubject?> CompleteAsync(TopicSubject first, SubjectRule rule)
     {
         if (!first.IsLate || !await option.HasAddressAsync(context, cancellation))
         {
             return first;
         }
 
+        // A registry that the user names can keep its schemas in another cluster.
+        if (option.GivenUrls(context) is null && await ReadStoredAsync(rule) is { } stored)
+        {
+            return stored;
+        }
+
         TimeSpan left = HttpLogin.TimeoutOf(context.Config(warns: false)) - context.DetailTimeout;
-        return left > TimeSpan.Zero && await SubjectAsync(topic, isKey, left) is { IsLate: false } found ? found : null;
+        return left > TimeSpan.Zero && await SubjectAsync(rule.Topic, rule.IsKey, left) is { IsLate: false } found
+            ? found
+            : null;
     }
 
     /// <summary>Returns true if the registry confirms that a schema is a version of a subject.</summary>
@@ -178,6 +187,23 @@ internal sealed class RemoteSchemas(ToolContext context, RegistryOption option, 
             await IsExpectedAsync() && await SubjectNameAsync(topic, isKey) is { } name
                 ? none with { Name = name, Type = (await LatestAsync(name))?.Schema.Type }
                 : none;
+    }
+
+    /// <summary>Looks for a subject in the registry's topic, which a client can read even if a container or a firewall
+    /// lets only Kafka's port through. Returns null if the topic cannot be read.</summary>
+    private async Task<TopicSubject?> ReadStoredAsync(SubjectRule rule)
+    {
+        await using KafkaAdmin admin = context.SideAdmin(context.DetailTimeout);
+        try
+        {
+            return (await SchemaReads.ReadAsync(admin, cancellation)).Find(rule) is var (subject, type)
+                ? new(subject, IsKnown: true, Enum.Parse<SchemaType>(type, ignoreCase: true))
+                : new(SubjectNames.OfTopic(rule.Topic, rule.IsKey), IsKnown: true, Type: null);
+        }
+        catch (KafkaException)
+        {
+            return null;
+        }
     }
 
     private async Task<bool> LookForRegistryAsync()

@@ -4,6 +4,7 @@ using KRaftSharp.Cli.Subjects;
 using KRaftSharp.Client.Producer;
 using KRaftSharp.Client.SchemaRegistry;
 using KRaftSharp.Operations;
+using KRaftSharp.Server.SchemaRegistry;
 
 namespace KRaftSharp.Cli.Records.Produce.Target;
 
@@ -194,7 +195,9 @@ internal sealed class ProducedForms(
 
     private async Task RequireSubjectAsync(bool isKey, string remedy)
     {
-        _subjects[isKey] = await schemas.CompleteAsync(await SubjectAsync(isKey), request.Topic, isKey)
+        Dictionary<string, string?> configs = _remote is null ? [] : await _remote.Configs;
+        var rule = LocalRegistry.RuleOf(request.Topic, isKey, configs!);
+        _subjects[isKey] = await schemas.CompleteAsync(await SubjectAsync(isKey), rule)
             ?? throw new ToolException(
                 $"the schema registry gave no answer, so it is unknown whether the {(isKey ? "keys" : "values")} of "
                 + $"topic '{request.Topic}' need a schema",

@@ -107,6 +107,8 @@ internal sealed class QueuePump : IAsyncDisposable
             _poll = (limit, interruption);
         }
 
+        // A new group that begins at the end would otherwise skip the jobs that are sent until the worker has its ACLs.
+        _consumer.SetsStartWithoutRoom = _services.Setup.IsRefused;
         try
         {
             acquired = await _consumer.AcquireAsync(limit, StepTime, interruption.Token);

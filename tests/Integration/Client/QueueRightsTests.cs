@@ -116,6 +116,26 @@ public sealed class QueueRightsTests : IAsyncLifetime
         Assert.Single(await _cluster.ReadAllAsync("t.g.dlq"));
     }
 
+    [Fact]
+    public async Task NewGroup_BeginsAtTheEndAndHasNoAcls_GetsTheJobsThatAreSentMeanwhile()
+    {
+        await using KafkaAdmin admin = _cluster.CreateAdmin();
+        await admin.Configs.AlterAsync(
+            ConfigResource.Group("g"), [ConfigChange.Set("share.auto.offset.reset", "latest")]);
+        await _cluster.ProduceAsync("t", "", "Stop");
+        await _host.StartAsync();
+        await WorkerHost.UntilHealthAsync(_host, HealthStatus.Degraded, "cannot use its retry topics");
+        await _cluster.Group("g").AssignedAsync();
+        await Wait.UntilAsync(async () =>
+            (await admin.ShareGroups.ListOffsetsAsync("g")).Values.Any(it => it.IsOk && it.Value.StartOffset == 1));
+
+        await _cluster.ProduceAsync("t", "", "Skip");
+        await _cluster.Security.CreateAclsAsync(RetryAcls);
+
+        await _cluster.Group("g").CaughtUpAsync();
+        Assert.Equal(["Skip#1"], _calls);
+    }
+
     private sealed class Failing(ConcurrentQueue<string> calls) : IKafkaHandler<string, string>
     {
         public ValueTask HandleAsync(TypedRecord<string, string> record, CancellationToken stopping)

@@ -337,6 +337,21 @@ public sealed class ConsoleRecordTests(ThreeNodes cluster, ConsoleFixture consol
     }
 
     [Fact]
+    public async Task Subject_HasBecomeAnAlias_IsNotDeletedInPlaceOfItsTarget()
+    {
+        Require.All(Installed.Chromium);
+        await RegisterAsync("console-former", Version1);
+        await RegisterAsync("console-renamed", Version1);
+        await SendAsync(HttpMethod.Put, "v1/schema-registry/config/console-former", new { alias = "console-renamed" });
+        await using ConsolePage page = await console.OpenAsync("schemas/console-former");
+
+        await page.BeginAsync("Delete subject", "Type console-former to confirm", "console-former");
+
+        await page.ShowsAsync("is an alias, so this would delete from console-renamed", "dialog");
+        await page.Expect("dialog .primary").ToBeDisabledAsync();
+    }
+
+    [Fact]
     public async Task Subject_RegisteredResetAndDeleted_SaysWhatHasHappened()
     {
         Require.All(Installed.Chromium);
@@ -412,6 +427,8 @@ public sealed class ConsoleRecordTests(ThreeNodes cluster, ConsoleFixture consol
         await page.ShowsAsync("Unknown: no start offset in 5 partitions", ".figures");
         await page.ShowsAsync("kraftsharp-cli left", "main");
         await page.Expect("main").Not.ToContainTextAsync("commit");
+        await page.BeginAsync("Delete");
+        await page.ShowsAsync("deletes the group and its offsets", "dialog");
     }
 
     private static async Task<string> ExportAsync(ConsolePage page, string format, string count)

@@ -63,7 +63,7 @@ export const deleteGroup = group => ({
   danger: true,
   request: () => ['DELETE', url`/v1/groups/${group}`],
   command: () => ['groups', 'delete', group],
-  preview: () => note('warn', 'This permanently deletes the group and its committed offsets.'),
+  preview: () => note('warn', 'This permanently deletes the group and its offsets.'),
   done: () => {
     location.hash = '#/groups';
     return `Deleted group ${group}.`;

@@ -99,6 +99,9 @@ export const setCompatibility = (subject, value, hasOwnLevel) => ({
 /** Returns what the deletion of a subject, or of one `version`, concerns. The `newest` version is read first. */
 async function checkDeletion(subject, version) {
   const path = REGISTRY + url`/subjects/${subject}`, newest = await get(`${path}/versions/${version ?? 'latest'}`);
+  if (newest.subject !== subject) {
+    throw new Error(`${subject} is an alias, so this would delete from ${newest.subject}. Open that subject instead.`);
+  }
   const [versions, topics] = await Promise.all([version ? [version] : get(`${path}/versions`), get(`${path}/topics`)]);
   return { newest, versions, topics };
 }

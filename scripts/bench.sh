@@ -8,6 +8,7 @@
 #   client       our client compared with Confluent.Kafka and the Java client
 #   cores        the cores that a node can use: an estimate, and on a large machine the throughput with 2, 4, 8...
 #   cost         CPU per GB beside the least possible or another checkout; flush.messages=1; instructions per write
+#   disks        flushed writes on ext4 with a journal, on XFS, and on volumes of 3,000 requests a second
 #   fetchers     one and four replica fetchers over a link with a delay
 #   growth       the CPU time of a log's steps with ten times the bytes, segments, transactions and so on
 #   http         a producer's p99 beside the heaviest HTTP requests, on a node with a heap of 256 MB

@@ -14,6 +14,7 @@ internal sealed class BackupBench(TieredOptions options, TieredCluster node, str
     private readonly int _megabytes = options.Number("--mb", 1000);
     private double _peakMegabytes;
     private double _idleBytes;
+    private bool _isCheaper;
 
     private string Lines => Path.Combine(folder, "lines");
 
@@ -24,10 +25,9 @@ internal sealed class BackupBench(TieredOptions options, TieredCluster node, str
         args[0].Split(' ', StringSplitOptions.RemoveEmptyEntries), args[1..],
         static async bench =>
         {
-            CopyRate[] rates = await bench.CompareAsync();
+            await bench.CompareAsync();
             await bench.MeasureLargeAsync();
-            bool isFast = Array.TrueForAll(rates, static rate => rate.Ours.Median >= rate.Plain.Median);
-            return isFast && bench._peakMegabytes < MaxMegabytes && bench._idleBytes == 0 ? 0 : 1;
+            return bench._isCheaper && bench._peakMegabytes < MaxMegabytes && bench._idleBytes == 0 ? 0 : 1;
         });
 
     /// <summary>Runs only the comparison with kcat.</summary>
@@ -55,6 +55,7 @@ internal sealed class BackupBench(TieredOptions options, TieredCluster node, str
     private static async Task<Cost> TimeAsync(params string[] command)
     {
         Stopwatch clock = Stopwatch.StartNew();
+        double cpuBefore = IdleCpu.SecondsOfChildren();
         using Process process = Process.Start(new ProcessStartInfo(command[0], command[1..])
         {
             RedirectStandardOutput = true,
@@ -68,7 +69,7 @@ internal sealed class BackupBench(TieredOptions options, TieredCluster node, str
 
         await process.WaitForExitAsync();
         return process.ExitCode == 0
-            ? new Cost(clock.Elapsed.TotalSeconds, peak / 1e6)
+            ? new Cost(clock.Elapsed.TotalSeconds, IdleCpu.SecondsOfChildren() - cpuBefore, peak / 1e6)
             : throw new IOException($"{string.Join(' ', command)} ended with {process.ExitCode}");
     }
 
@@ -85,12 +86,15 @@ internal sealed class BackupBench(TieredOptions options, TieredCluster node, str
         }
     }
 
+    private static double CpuOf(List<Cost> runs) => Figure.Of(runs.Select(static run => run.CpuSeconds)).Median;
+
     /// <summary>Returns the median rate.</summary>
     private static Figure Print(string name, int megabytes, params List<Cost> runs)
     {
         Figure rate = Figure.Of(runs.Select(run => megabytes / run.Seconds));
         double peak = runs.Max(static run => run.Megabytes);
         Console.Error.WriteLine($"{name,-30} {rate.Median,6:0} MB/s  {peak,4:0} MB at most  "
+            + $"{CpuOf(runs),5:0.00} s of CPU time  "
             + $"({string.Join(", ", runs.Select(static run => $"{run.Seconds:0.00} s"))})");
         return rate;
     }
@@ -115,7 +119,7 @@ internal sealed class BackupBench(TieredOptions options, TieredCluster node, str
             produced.Add(await SettledAsync(() => ProduceAsync(topic)));
             string file = Path.Combine(folder, "consumed");
             consumed.Add(await SettledAsync(() => TimeAsync(
-                "sh", "-c", """exec kcat -C -q -e -b "$0" -t "$1" >"$2" """, node.AddressOf(1), topic, file)));
+                "sh", "-c", """kcat -C -q -e -b "$0" -t "$1" >"$2" && sync "$2" """, node.AddressOf(1), topic, file)));
             File.Delete(file);
             saved.Add(await SettledAsync(() => ToolAsync("backup", "create", Backup, "--topics", topic)));
             double sent = await BytesOutAsync(topic);
@@ -125,10 +129,11 @@ internal sealed class BackupBench(TieredOptions options, TieredCluster node, str
         }
 
         Console.Error.WriteLine($"a point without new records read {_idleBytes} bytes of records");
+        _isCheaper = CpuOf(saved) <= CpuOf(consumed) && CpuOf(restored) <= CpuOf(produced);
         return
         [
-            new("A backup to a directory, beside `kcat -C`",
-                Print("backup create", _megabytes, saved), Print("kcat -C > file", _megabytes, consumed)),
+            new("A backup to a directory, beside `kcat -C` and a flush",
+                Print("backup create", _megabytes, saved), Print("kcat -C > file; sync file", _megabytes, consumed)),
             new("A restore, beside `kcat -P`",
                 Print("restore", _megabytes, restored), Print("kcat -P", _megabytes, produced)),
         ];
@@ -194,5 +199,5 @@ internal sealed class BackupBench(TieredOptions options, TieredCluster node, str
             .Sum(static line => double.Parse(line.Split(' ')[^1], CultureInfo.InvariantCulture));
     }
 
-    private sealed record Cost(double Seconds, double Megabytes);
+    private sealed record Cost(double Seconds, double CpuSeconds, double Megabytes);
 }

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Runs a command beside two slow disks and a long link, in namespaces of its own: rig.sh DATA COMMAND...
 # The disks are DATA/disk-1 and DATA/disk-2. A connection to 192.0.2.2 reaches 192.0.2.1 with a round trip of 60 ms.
+# They have ext4, or the second one XFS if SECOND_FILE_SYSTEM is xfs.
 set -euo pipefail
 [ "$1" = --inside ] || exec unshare --net --mount "$0" --inside "$@"
 here=$(dirname "${BASH_SOURCE[0]}") data=$2
@@ -24,7 +25,11 @@ for id in 1 2; do
 done
 for id in 1 2; do
   mkdir "$data/disk-$id"
-  mkfs.ext4 -q -b 4096 -m 0 -N 20000 -E nodiscard,lazy_itable_init=0 "$data/volume-$id"
+  if [ "$id ${SECOND_FILE_SYSTEM:-}" = "2 xfs" ]; then
+    mkfs.xfs -q -K "$data/volume-$id"
+  else
+    mkfs.ext4 -q -b 4096 -m 0 -N 20000 -E nodiscard,lazy_itable_init=0 "$data/volume-$id"
+  fi
   mount -o loop "$data/volume-$id" "$data/disk-$id"
   device=$(findmnt --noheadings --output SOURCE "$data/disk-$id")
   losetup --direct-io=on "$device"

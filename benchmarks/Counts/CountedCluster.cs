@@ -11,6 +11,9 @@ internal sealed class CountedCluster(string data, int portBase, bool usesTls) : 
 {
     private const int ControllerId = 0;
 
+    // A flush ends at the disk's pace, so the operations that share one would differ from round to round.
+    private const string NoFlush = "log.flush.interval.messages=9223372036854775807";
+
     // Work that comes only every few seconds would fall into some counts and not into others.
     private static readonly string[] CalmSettings =
     [
@@ -49,7 +52,7 @@ internal sealed class CountedCluster(string data, int portBase, bool usesTls) : 
         for (int id = ControllerId; id <= brokers; id++)
         {
             string config = Path.Combine(data, $"{id}.properties");
-            await File.WriteAllLinesAsync(config, [.. SettingsOf(id), .. CalmSettings, .. PatientSettings]);
+            await File.WriteAllLinesAsync(config, [.. SettingsOf(id), NoFlush, .. CalmSettings, .. PatientSettings]);
             _nodes.Add(new CountedNode(binary, config, measure switch
             {
                 Count.Instructions when id != ControllerId => new Callgrind(Path.Combine(data, $"{id}.profile")),

@@ -30,9 +30,9 @@ internal sealed class OrdinaryLoad(Side side)
     public async Task<double> WriteAsync(CompressionType codec, string stored)
     {
         string topic = await CreateTopicAsync(new() { ["compression.type"] = stored });
-        double before = CpuMicroseconds();
+        CpuMeter meter = new(side);
         Fill(topic, codec);
-        double cost = (CpuMicroseconds() - before) / Records;
+        double cost = 1e6 * meter.Stop() / Records;
         await side.DeleteTopicAsync(topic);
         return cost;
     }
@@ -53,7 +53,7 @@ internal sealed class OrdinaryLoad(Side side)
 
         using IAdminClient admin = new AdminClientBuilder(Config).Build();
         ConfigEntry[] policy = [new() { Name = "cleanup.policy", Value = "compact" }];
-        double before = CpuMicroseconds();
+        CpuMeter meter = new(side);
         await admin.AlterConfigsAsync(new() { [new() { Type = ResourceType.Topic, Name = topic }] = [.. policy] });
         Stopwatch waited = Stopwatch.StartNew();
         FileInfo first = new(Path.Combine(folder, $"{0:D20}.log"));
@@ -64,7 +64,7 @@ internal sealed class OrdinaryLoad(Side side)
         }
 
         await Task.Delay(200);
-        double cost = (CpuMicroseconds() - before) / Records;
+        double cost = 1e6 * meter.Stop() / Records;
         await side.DeleteTopicAsync(topic);
         return cost;
     }
@@ -127,19 +127,17 @@ internal sealed class OrdinaryLoad(Side side)
             $$"""{"order":{{id}},"product":"P{{random.Next(500)}}","price":{{random.Next(10_000)}},"state":"open"}""");
     }
 
-    private double CpuMicroseconds() => 1e6 * IdleCpu.SecondsOf(side.PidOf(1));
-
     // The first call is left out, because it connects and finds its coordinator.
     private double Repeat(int times, Action call)
     {
         call();
-        double before = CpuMicroseconds();
+        CpuMeter meter = new(side);
         for (int i = 0; i < times; i++)
         {
             call();
         }
 
-        return (CpuMicroseconds() - before) / times;
+        return 1e6 * meter.Stop() / times;
     }
 
     private void Fill(string topic, CompressionType codec)

@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Text.Json.Nodes;
 using KRaftSharp.Client.Admin;
-using KRaftSharp.Client.Producer;
 
 namespace KRaftSharp.Benchmarks.Report;
 
@@ -18,19 +17,18 @@ internal sealed class DeletionFigures(Side[] sides, Turns turns, int megabytes)
         {
             turns.Say($"deletion: {side.Name} warms up");
             await WatchAsync(side, deleted: null);
-            await using KafkaAdmin admin = AdminOf(side);
-            await admin.Configs.AlterAsync(ConfigResource.Topic("flushed"), [ConfigChange.Set("flush.messages", "1")]);
             await WatchAsync(side, await side.CreateTopicAsync());
         }
 
-        List<JsonObject>[] calm = await turns.MeasureAsync("calm", sides, side => WatchAsync(side, null), 1);
+        List<JsonObject>[] calm =
+            await turns.MeasureAsync("calm", sides, side => WatchAsync(side, null), Turns.FewRounds);
         List<JsonObject>[] runs = await turns.MeasureAsync("deletion", sides, DeleteAsync, Turns.FewRounds);
         await Task.WhenAll(sides.Select(side => side.DownAsync()));
         Figures table = new(
-            "deletion", "ms", "p99 of a record", "slowest record", "p99 with flushes", "slowest metadata change");
+            "deletion", "ms", "p99 of a record", "slowest record", "slowest metadata change");
         foreach ((int index, Side side) in sides.Index())
         {
-            string[] keys = ["plain_p99", "plain_max", "flushed_p99", "change_max"];
+            string[] keys = ["ack_p99_ms", "ack_max_ms", "change_max"];
             table.Add($"{side.Name}, idle", keys.Select(key => Turns.FigureOf(calm[index], key)));
             table.Add($"{side.Name}, deleting", keys.Select(key => Turns.FigureOf(runs[index], key)));
         }
@@ -38,15 +36,14 @@ internal sealed class DeletionFigures(Side[] sides, Turns turns, int megabytes)
         return table;
     }
 
-    private static KafkaAdmin AdminOf(Side side) =>
-        KafkaAdmin.Create(new ProducerOptions { BootstrapServers = side.Servers });
-
-    /// <summary>Runs two producers and a series of metadata changes, and deletes a topic as they begin.</summary>
+    /// <summary>Runs a producer and a series of metadata changes, and deletes a topic as they begin.</summary>
     private static async Task<JsonObject> WatchAsync(Side side, string? deleted)
     {
-        Task<JsonObject[]> producers = Task.WhenAll(SendAsync("plain"), SendAsync("flushed"));
+        Task<JsonObject> producer = Task.Run(() => side.LoadAsync(
+            "latency", "--topic", "plain", "--record", "1000", "--rate", "200", "--readers", "0", "--warmup", "1",
+            "--seconds", $"{WindowSeconds}"));
         await Task.Delay(TimeSpan.FromSeconds(1.2));
-        await using KafkaAdmin admin = AdminOf(side);
+        await using KafkaAdmin admin = side.OpenAdmin();
         await ChangeAsync(0);
         if (deleted is not null)
         {
@@ -54,7 +51,7 @@ internal sealed class DeletionFigures(Side[] sides, Turns turns, int megabytes)
         }
 
         TimeSpan slowest = TimeSpan.Zero;
-        for (int change = 1; !producers.IsCompleted; change++)
+        for (int change = 1; !producer.IsCompleted; change++)
         {
             long start = Stopwatch.GetTimestamp();
             await ChangeAsync(change);
@@ -62,21 +59,12 @@ internal sealed class DeletionFigures(Side[] sides, Turns turns, int megabytes)
             await Task.Delay(TimeSpan.FromMilliseconds(100));
         }
 
-        JsonObject[] runs = await producers;
-        return new JsonObject
-        {
-            ["plain_p99"] = Turns.Number(runs[0], "ack_p99_ms"),
-            ["plain_max"] = Turns.Number(runs[0], "ack_max_ms"),
-            ["flushed_p99"] = Turns.Number(runs[1], "ack_p99_ms"),
-            ["change_max"] = slowest.TotalMilliseconds,
-        };
+        JsonObject run = await producer;
+        run["change_max"] = slowest.TotalMilliseconds;
+        return run;
 
         Task ChangeAsync(int change) => admin.Configs.AlterAsync(
             ConfigResource.Topic("plain"), [ConfigChange.Set("retention.ms", $"{86_400_000 + change}")]);
-
-        Task<JsonObject> SendAsync(string topic) => Task.Run(() => side.LoadAsync(
-            "latency", "--topic", topic, "--record", "1000", "--rate", "100", "--readers", "0", "--warmup", "1",
-            "--seconds", $"{WindowSeconds}"));
     }
 
     private static async Task SettleDiskAsync()

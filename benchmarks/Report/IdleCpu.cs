@@ -32,6 +32,15 @@ internal static class IdleCpu
         return (used.Seconds * 1_000_000_000) + used.Nanoseconds;
     }
 
+    /// <summary>Returns the CPU time of the child processes that have ended.</summary>
+    public static double SecondsOfChildren()
+    {
+        const int Children = -1;
+        long[] usage = new long[18]; // struct rusage, which begins with the user and the system time
+        _ = ReadUsage(Children, usage);
+        return usage[0] + usage[2] + ((usage[1] + usage[3]) / 1e6);
+    }
+
     public static double SecondsOf(int pid) =>
         FindClock(pid, out int clock) == 0 && ReadClock(clock, out TimeSpec used) == 0
             ? used.Seconds + (used.Nanoseconds / 1e9)
@@ -39,6 +48,9 @@ internal static class IdleCpu
 
     [DllImport("libc", EntryPoint = "clock_getcpuclockid")]
     private static extern int FindClock(int pid, out int clock);
+
+    [DllImport("libc", EntryPoint = "getrusage")]
+    private static extern int ReadUsage(int who, [Out] long[] usage);
 
     [DllImport("libc", EntryPoint = "clock_gettime")]
     private static extern int ReadClock(int clock, out TimeSpec time);

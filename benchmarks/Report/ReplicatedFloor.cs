@@ -6,17 +6,13 @@ namespace KRaftSharp.Benchmarks.Report;
 /// <param name="data">A directory on the disk of the nodes.</param>
 internal sealed class ReplicatedFloor(string root, string data)
 {
-    private const int Nodes = 3;
+    public const int Nodes = 3;
+
     private const int InFlight = 5;
 
-    public Task<JsonObject> WriteAsync(WriteShape shape, int megabytes) => RunAsync(shape, $"{megabytes}", "fsync");
-
-    public Task<JsonObject> SendAsync(int rate, int seconds) =>
-        RunAsync(new WriteShape(1100, 1, 6), $"{rate * seconds * 1100}e-6", $"{rate}", "fsync");
-
-    private Task<JsonObject> RunAsync(WriteShape shape, params string[] arguments) => new CProgram(
+    public Task<JsonObject> WriteAsync(WriteShape shape, int megabytes) => new CProgram(
             Path.Combine(root, "benchmarks/Least/replicated.c"),
             Path.Combine(data, $"replicated-{shape.Connections}-{shape.Partitions}"),
             $"-DIN_FLIGHT={InFlight * shape.Connections}", $"-DPARTITIONS={shape.Partitions / Nodes}")
-        .RunAsync([Path.Combine(data, "pages"), $"{shape.BatchBytes}", .. arguments]);
+        .RunAsync([Path.Combine(data, "pages"), $"{shape.BatchBytes}", $"{megabytes}", "fsync"]);
 }

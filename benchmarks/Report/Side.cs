@@ -3,7 +3,7 @@ using System.Globalization;
 using System.Text.Json.Nodes;
 using KRaftSharp.Benchmarks.Load;
 using KRaftSharp.Client.Admin;
-using KRaftSharp.Client.Producer;
+using KRaftSharp.Client.Configuration;
 
 namespace KRaftSharp.Benchmarks.Report;
 
@@ -12,6 +12,10 @@ namespace KRaftSharp.Benchmarks.Report;
 internal sealed class Side(string name, string script, string data, int portBase, params string[] flags)
 {
     private const int PortStep = 10;
+    private const string Flush = "log.flush.interval.messages";
+
+    private bool _isSecure;
+    private bool _flushes;
 
     public string Name => name;
 
@@ -29,6 +33,14 @@ internal sealed class Side(string name, string script, string data, int portBase
 
     public int[] Pids => [.. Enumerable.Range(1, Nodes).Select(PidOf)];
 
+    private Dictionary<string, string> AdminConfig => _isSecure
+        ? new(PropertyFile.Parse(File.ReadAllText(Path.Combine(data, "security/admin.properties"))))
+        : new() { ["bootstrap.servers"] = Servers };
+
+    public static string Row(int nodes, string load) => $"{(nodes == 1 ? "One node" : "Three nodes")}, {load}";
+
+    public KafkaAdmin OpenAdmin() => KafkaAdmin.Create(AdminOptions.FromProperties(AdminConfig));
+
     public int PidOf(int node) =>
         int.Parse(File.ReadAllText(Path.Combine(data, $"{node}.pid")), CultureInfo.InvariantCulture);
 
@@ -38,11 +50,14 @@ internal sealed class Side(string name, string script, string data, int portBase
     public async Task UpAsync(int nodes, string[] configs, string[] options)
     {
         Nodes = nodes;
+        _isSecure = options.Contains("--secure");
+        _flushes = !IsKafka;
 
         // Each run deletes its topic. With Kafka's delay of a minute, the files would fill the page cache.
         string config = data + ".properties";
         await File.WriteAllLinesAsync(
-            config, ["log.segment.delete.delay.ms=100", IsKafka ? "log.initial.task.delay.ms=1000" : "", .. configs]);
+            config,
+            ["log.segment.delete.delay.ms=100", IsKafka ? "log.initial.task.delay.ms=1000" : $"{Flush}=1", .. configs]);
         await RunScriptAsync(
         [
             "up", "--fresh", "--nodes", $"{nodes}", "--config", config, "--port-step", $"{PortStep}",
@@ -56,6 +71,19 @@ internal sealed class Side(string name, string script, string data, int portBase
         await RunScriptAsync(["stop", $"{node}"]);
         await File.AppendAllLinesAsync(Path.Combine(data, $"{node}.properties"), configs);
         await RunScriptAsync(["start", $"{node}"]);
+    }
+
+    /// <summary>Lets the running nodes flush each record, or none.</summary>
+    public async Task SetFlushAsync(bool flushes)
+    {
+        if (flushes != _flushes)
+        {
+            _flushes = flushes;
+            await using KafkaAdmin admin = OpenAdmin();
+            await admin.Configs.AlterAsync(
+                ConfigResource.AllBrokers, [ConfigChange.Set(Flush, $"{(flushes ? 1 : long.MaxValue)}")]);
+            await Task.Delay(TimeSpan.FromSeconds(0.3)); // for the nodes to apply it to their logs
+        }
     }
 
     public Task DownAsync() => RunScriptAsync(["down"]);
@@ -92,7 +120,7 @@ internal sealed class Side(string name, string script, string data, int portBase
     /// <summary>Deletes a topic, and waits so that the removal of its files is not part of the next run.</summary>
     public async Task DeleteTopicAsync(string topic)
     {
-        await using KafkaAdmin admin = KafkaAdmin.Create(new ProducerOptions { BootstrapServers = Servers });
+        await using KafkaAdmin admin = OpenAdmin();
         await admin.Topics.DeleteAsync([topic]);
         await Task.Delay(TimeSpan.FromSeconds(0.6));
     }

@@ -55,7 +55,7 @@ internal sealed class SpeedReport(ILookup<string, string> options)
             new("Failover of an unresponsive leader", "ms", Row("failover", FailoverFigures.LeaderSilent)),
         ];
 
-        double[] Sides(string table, int nodes) => Row(table, BrokerFigures.Row(nodes, traffic))[..2];
+        double[] Sides(string table, int nodes) => Row(table, Side.Row(nodes, traffic))[..2];
 
         double[] Row(string table, string row) =>
         [
@@ -64,14 +64,6 @@ internal sealed class SpeedReport(ILookup<string, string> options)
                 .Split('|', StringSplitOptions.TrimEntries)[2..^1]
                 .Select(cell => double.Parse(cell.Split(' ')[0], CultureInfo.InvariantCulture)),
         ];
-    }
-
-    private static async Task<Figures[]> MeasureBrokersAsync(Side[] sides, Turns turns)
-    {
-        BrokerFigures brokers = new(sides, turns);
-        await brokers.MeasureClustersAsync(1);
-        await brokers.MeasureClustersAsync(3);
-        return [brokers.Throughput, brokers.Latency, brokers.Idle];
     }
 
     private async Task ReportAsync()
@@ -92,7 +84,7 @@ internal sealed class SpeedReport(ILookup<string, string> options)
         {
             Figures[] measured = part switch
             {
-                "traffic" => [await TrafficFigures.MeasureAsync(sides, turns, options["--traffic-load"])],
+                "traffic" => await TrafficFigures.MeasureAsync([.. sides, .. other], turns, options["--traffic-load"]),
                 "partitions" => [await PartitionFigures.MeasureAsync(sides, turns, isQuick)],
                 "wide" => [await new WideFigures([.. sides, .. other], turns, _root, Data).MeasureAsync(isQuick)],
                 "ordinary" => [await new OrdinaryFigures([.. sides, .. other], turns, _root, Data).MeasureAsync()],
@@ -104,10 +96,9 @@ internal sealed class SpeedReport(ILookup<string, string> options)
                 "cloud" => [await new CloudFigures(Data, [.. options["--tool"]], turns).MeasureAsync(CloudSides())],
                 "start" => [await StartFigures.MeasureAsync([sides[0], .. native, sides[1]], turns)],
                 "failover" => [await FailoverFigures.MeasureAsync(sides, turns)],
-                "brokers" => await MeasureBrokersAsync(sides, turns),
-                "native" => [await BrokerFigures.CompareBuildsAsync(sides[0], native.Single(), turns)],
-                "durable" => await new DurableFigures([.. sides, .. other], turns, new ReplicatedFloor(_root, Data))
-                    .MeasureAsync(),
+                "writes" => await new WriteFigures(sides[0], sides[1], other, turns, new(_root, Data)).MeasureAsync(),
+                "reads" => [await new ReadFigures(sides, turns).MeasureAsync()],
+                "native" => [await WriteFigures.CompareBuildsAsync(sides[0], native.Single(), turns)],
                 "deletion" =>
                     [await new DeletionFigures([sides[0], .. other], turns, isQuick ? 50 : 1000).MeasureAsync()],
                 "copies" => [await MeasureCopiesAsync(turns, isQuick)],
@@ -138,6 +129,7 @@ internal sealed class SpeedReport(ILookup<string, string> options)
     private async Task WriteAsync(Dictionary<string, Figures> tables)
     {
         const string Page = "docs/reference/benchmarks.md";
+        tables.Remove("against"); // the manual shows no other checkout
         await ReplaceAsync(Page, [.. tables.Select(one => (one.Key, $"{one.Value}"))]);
         if (tables.Keys.Any(name => name is not ("large" or "cloud" or "native")))
         {

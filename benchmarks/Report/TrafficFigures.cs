@@ -1,23 +1,31 @@
 using System.Diagnostics;
 using System.Globalization;
 using System.Text.Json.Nodes;
-using KRaftSharp.Benchmarks.Load;
 using KRaftSharp.Benchmarks.Traffic;
 
 namespace KRaftSharp.Benchmarks.Report;
 
-/// <summary>The CPU time of secured clusters under Java's clients. The first side is KRaftSharp.</summary>
+/// <summary>The CPU time of secured clusters under Java's clients.</summary>
+/// <param name="sides">KRaftSharp, Kafka, and other checkouts, which flush.</param>
 internal sealed class TrafficFigures(Side[] sides, Turns turns, Process load)
 {
     private const double RecordBytes = 470;
 
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
 
-    private readonly Figures _table =
-        new("traffic", "CPU microseconds for each record", "KRaftSharp", "Kafka", "lower bound");
+    private readonly Contender[] _contenders =
+    [
+        .. Contender.Published(sides[0], sides[1]),
+        .. sides[2..].Select(static side => new Contender(side.Name, side, true)),
+    ];
+
+    private readonly Figures _table = new(
+        "traffic", "CPU microseconds for each record", "KRaftSharp", "Kafka", "Kafka with a flush", "lower bound");
+
+    private readonly Figures _against = new("against", "the other checkout / this one", "CPU time");
 
     /// <param name="java">The arguments of java that run Traffic.java.</param>
-    public static async Task<Figures> MeasureAsync(Side[] sides, Turns turns, IEnumerable<string> java)
+    public static async Task<Figures[]> MeasureAsync(Side[] sides, Turns turns, IEnumerable<string> java)
     {
         using Process load = Process.Start(
             new ProcessStartInfo("java", java) { RedirectStandardInput = true, RedirectStandardOutput = true })!;
@@ -26,7 +34,7 @@ internal sealed class TrafficFigures(Side[] sides, Turns turns, Process load)
         await figures.MeasureAsync(nodes: 3);
         load.StandardInput.Close();
         await load.WaitForExitAsync();
-        return figures._table;
+        return sides.Length > 2 ? [figures._table, figures._against] : [figures._table];
     }
 
     private async Task MeasureAsync(int nodes)
@@ -35,13 +43,15 @@ internal sealed class TrafficFigures(Side[] sides, Turns turns, Process load)
         foreach ((int index, TrafficShape shape) in TrafficShape.All.Index())
         {
             // Later loads use mostly the code that the first one has warmed.
-            string row = BrokerFigures.Row(nodes, shape.Name);
+            string row = Side.Row(nodes, shape.Name);
             TimeSpan limit = TimeSpan.FromSeconds(index == 0 ? 240 : 60);
             await turns.WarmAsync(row, sides, side => RunAsync(side, shape), limit);
-            List<JsonObject>[] runs = await turns.MeasureAsync(row, sides, side => RunAsync(side, shape));
+            List<JsonObject>[] runs =
+                await Contender.MeasureAsync(turns, row, _contenders, one => RunAsync(one.Side, shape));
             await AskAsync("close");
-            _table.Add(row, [.. Turns.FiguresOf(runs, "cpu_us"), Floor(shape, nodes)]);
-            turns.Say($"{row}: {string.Join(", ", _table[row])}");
+            _table.Add(row, [.. Turns.FiguresOf(runs[..3], "cpu_us"), Floor(shape, nodes)]);
+            _against.Add(row, [Turns.RatioOf(runs[^1], runs[0], "cpu_us")]);
+            turns.Say($"{row}: {string.Join(", ", [.. _table[row], .. _against[row]])}");
         }
 
         await Task.WhenAll(sides.Select(side => side.DownAsync()));
@@ -56,11 +66,11 @@ internal sealed class TrafficFigures(Side[] sides, Turns turns, Process load)
 
     private async Task<JsonObject> RunAsync(Side side, TrafficShape shape)
     {
-        double before = LoadMeter.UsageOf(side.Pids).CpuSeconds;
+        CpuMeter meter = new(side);
         long records = await AskAsync(
             $"{turns.Seconds} {shape.Topic} {shape.Codec} {shape.Partitions} {shape.Batches} {shape.Records} "
             + Path.Combine(side.Data, "security/admin.properties"));
-        double each = 1e6 * (LoadMeter.UsageOf(side.Pids).CpuSeconds - before) / records;
+        double each = 1e6 * meter.Stop() / records;
         return new JsonObject { ["cpu_us"] = each, ["cpu_s_per_gb"] = each * 1000 / RecordBytes };
     }
 

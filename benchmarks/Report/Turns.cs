@@ -35,6 +35,10 @@ internal sealed class Turns(int rounds, bool isQuick)
     public static IEnumerable<Figure> FiguresOf(List<JsonObject>[] runs, string figure) =>
         runs.Select(own => FigureOf(own, figure));
 
+    /// <summary>Returns the ratios of the runs of one turn.</summary>
+    public static Figure RatioOf(List<JsonObject> runs, List<JsonObject> reference, string figure) =>
+        Figure.Of(runs.Zip(reference, (run, other) => Number(run, figure) / Number(other, figure)));
+
     // GetValue<double> throws for a figure that was stored as an integer.
     public static double Number(JsonObject run, string figure) =>
         double.Parse(run[figure]!.ToJsonString(), CultureInfo.InvariantCulture);

@@ -41,8 +41,7 @@ internal sealed class WideFigures(Side[] sides, Turns turns, string root, string
             string topic = $"wide-{partitions}";
             foreach (Side side in sides)
             {
-                await using KafkaAdmin admin =
-                    KafkaAdmin.Create(AdminOptions.FromProperties(ConfigOf(side, isSecure, "admin", "properties")));
+                await using KafkaAdmin admin = side.OpenAdmin();
                 if (isSecure)
                 {
                     await admin.Acls.CreateAsync(
@@ -90,14 +89,14 @@ internal sealed class WideFigures(Side[] sides, Turns turns, string root, string
         async Task<JsonObject> RunAsync(Side side)
         {
             await loads[side].PassAsync();
-            (double before, TimeSpan end) = (IdleCpu.SecondsOf(side.PidOf(1)), turns.Elapsed);
+            CpuMeter meter = new(side);
             int records = 0;
-            for (end += TimeSpan.FromSeconds(turns.Seconds); turns.Elapsed < end; records++)
+            for (TimeSpan end = turns.Elapsed + TimeSpan.FromSeconds(turns.Seconds); turns.Elapsed < end; records++)
             {
                 await loads[side].PassAsync();
             }
 
-            double each = 1e6 * (IdleCpu.SecondsOf(side.PidOf(1)) - before) / records;
+            double each = 1e6 * meter.Stop() / records;
             return new JsonObject { ["cpu_us"] = each, ["cpu_s_per_gb"] = each * 1000 / WideLoad.RecordBytes };
         }
     }

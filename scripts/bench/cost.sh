@@ -3,7 +3,7 @@
 #   bench.sh cost [--nodes 1] [--batches "1100 65536 1000000"] [--mb 300] [--rounds 5] [--warmup 3]
 #     --against DIR      also measures another checkout of KRaftSharp
 #     --native           measures the native binary of each checkout, which is built first
-#     --durable          sets log.flush.interval.messages=1, and also measures this checkout without it
+#     --durable          keeps the flush before the acknowledgement, which is otherwise off, and measures both ways
 #     --pool             also measures this checkout without the inline lane: the thread pool handles all requests
 #     --rate N           measures the latency of N single records per second instead; "least" is the fsync alone
 #     --readers 0        with --rate and --nodes 3: no consumer waits. Compares CPU, latency and allocations for each
@@ -65,9 +65,9 @@ make_sides cost
 trap remove_sides EXIT
 for name in "${programs[@]:0:2}"; do cc -O2 -march=native "$root/benchmarks/Least/$name.c" -o "$data/$name"; done
 for name in "${sides[@]}"; do
-  config=${durable:+log.flush.interval.messages=1}
-  [ "$name" != unflushed ] || config=''
-  echo "$config" >"$data/config"
+  messages=9223372036854775807
+  [ -z "$durable" ] || [ "$name" = unflushed ] || messages=1
+  echo "log.flush.interval.messages=$messages" >"$data/config"
   inline=1
   [ "$name" != pool ] || inline=0
   DOTNET_SYSTEM_NET_SOCKETS_INLINE_COMPLETIONS=$inline \

@@ -5,10 +5,10 @@
 #   --binary   a native binary for the part large, which is not built
 #   --write    puts the tables into docs/reference/benchmarks.md and README.md, and draws the chart
 #   --quick    one short round without warm-up: shows that the report works, but its figures mean nothing
-#   --against  also measures another checkout of KRaftSharp, in the parts wide, ordinary, durable, deletion and cloud
-#   PART       start, failover, traffic, wide, ordinary, partitions, large, brokers, native, durable, deletion, copies, clients or cloud.
+#   --against  also measures another checkout of KRaftSharp, in the parts traffic, writes, wide, ordinary, deletion and cloud
+#   PART       start, failover, traffic, writes, reads, wide, ordinary, partitions, large, native, deletion, copies, clients or cloud.
 #              The default is all; cloud only for root, because it needs namespaces, FUSE, loop devices, ext4 and iproute2
-# It takes over an hour, and needs Linux, Java, kcat, curl, a C compiler and an otherwise idle machine.
+# It takes about two hours, and needs Linux, Java, kcat, curl, a C compiler and an otherwise idle machine.
 # Environment: KRAFTSHARP_KAFKA_HOME (a directory of Apache Kafka 4), KRAFTSHARP_BENCH_PORT (default: 21000),
 # KRAFTSHARP_BENCH_DATA (the directory for the nodes' data).
 set -euo pipefail
@@ -24,19 +24,20 @@ while [ $# -gt 0 ]; do
     --native | --write | --quick) options+=("$1" yes) ;;
     --binary) need_value "$@"; [ -x "$2" ] || fail "$2 is not a program"; binary=$(realpath "$2"); shift ;;
     --against) need_value "$@"; against=$2; add_other; options+=("$1" "$2"); shift ;;
-    start | failover | traffic | wide | ordinary | partitions | large | brokers | native | durable | deletion | copies | clients | cloud) parts+=("$1") ;;
+    start | failover | traffic | writes | reads | wide | ordinary | partitions | large | native | deletion | copies | clients | cloud) parts+=("$1") ;;
     -h | --help) usage; exit 0 ;;
     *) fail "unknown option $1 (see --help)" ;;
   esac
   shift
 done
 [[ $given != *--quick* || $given != *--write* ]] || fail "the figures of --quick mean nothing, so --write does not take them"
-[[ -z $against || $given != *--write* ]] || fail "the manual shows no other checkout, so --write does not take --against"
 if [ ${#parts[@]} = 0 ]; then
-  parts=(start failover traffic wide ordinary partitions large brokers durable deletion copies clients)
+  parts=(start failover traffic writes reads wide ordinary partitions large deletion copies clients)
   [ "$EUID" != 0 ] || parts+=(cloud)
   [[ $given != *--native* ]] || parts+=(native)
 fi
+[[ -z $against || $given != *--write* || ! ${parts[*]} =~ wide|ordinary|deletion|cloud ]] ||
+  fail "the manual shows no other checkout, so --write takes --against only for the parts traffic and writes"
 [[ ${parts[*]} != *native* || $given == *--native* ]] || fail "the part native needs --native"
 [[ ${parts[*]} != *cloud* || $EUID = 0 ]] || fail "the part cloud needs root"
 for part in "${parts[@]}"; do options+=(--part "$part"); done

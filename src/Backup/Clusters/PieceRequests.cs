@@ -6,7 +6,7 @@ namespace KRaftSharp.Backup.Clusters;
 
 /// <summary>Appends batches at the log end <paramref name="end"/>, and returns the new end.</summary>
 /// <param name="hasMore">True if the leader need not wait for its replicas.</param>
-internal delegate Task<long> PieceSender(long end, Memory<byte> batches, bool hasMore);
+internal delegate Task<long> PieceSender(long end, ReadOnlyMemory<byte> batches, bool hasMore);
 
 /// <summary>Sends one piece of a restore to its leader in several requests.</summary>
 /// <remarks>If each request of a megabyte waited until all replicas have flushed it, a disk that needs 10 ms for that
@@ -17,7 +17,7 @@ internal static class PieceRequests
     public const int MaxBytes = (1 << 20) - 4096;
 
     /// <summary>Returns the new log end, when all in-sync replicas have the batches.</summary>
-    public static async Task<long> SendAsync(long end, Memory<byte> batches, PieceSender send)
+    public static async Task<long> SendAsync(long end, ReadOnlyMemory<byte> batches, PieceSender send)
     {
         try
         {
@@ -30,7 +30,7 @@ internal static class PieceRequests
         }
     }
 
-    private static async Task<long> SendAllAsync(long end, Memory<byte> batches, PieceSender send)
+    private static async Task<long> SendAllAsync(long end, ReadOnlyMemory<byte> batches, PieceSender send)
     {
         do
         {

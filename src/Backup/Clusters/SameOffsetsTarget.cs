@@ -67,7 +67,7 @@ internal sealed class SameOffsetsTarget(ClusterLink link) : ClusterTarget(link)
             end, batches, (from, part, hasMore) => SendAsync(partition, start, from, part, hasMore, cancellation));
 
     private async Task<long> SendAsync(
-        TopicPartition partition, long start, long end, Memory<byte> batches, bool hasMore,
+        TopicPartition partition, long start, long end, ReadOnlyMemory<byte> batches, bool hasMore,
         CancellationToken cancellation)
     {
         RestoreData.Append append = new()

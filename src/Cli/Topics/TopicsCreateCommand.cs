@@ -33,6 +33,7 @@ internal static class TopicsCreateCommand
         };
         return command.Run(options, async (context, cancellation) =>
         {
+            RejectCountAsName(context.Required(names));
             ConfigChange[] settings = [.. ConfigEdits.Parse(context.Value(configs))];
             bool checkOnly = context.Value(dryRun);
             await using KafkaAdmin admin = context.Admin();
@@ -71,6 +72,16 @@ internal static class TopicsCreateCommand
 
             return context.Finish(Describe(results, settings, checkOnly, context.Value(ifNotExists)));
         });
+    }
+
+    private static void RejectCountAsName(string[] names)
+    {
+        string? count = names.SkipWhile(IsNumber).FirstOrDefault(IsNumber);
+        Usage.RejectIf(
+            count is not null,
+            $"'{count}' would be a topic of its own; use --partitions {count}, or create it with a separate command");
+
+        static bool IsNumber(string name) => name.All(char.IsAsciiDigit);
     }
 
     private static ChangeReport Describe(

@@ -72,6 +72,18 @@ public sealed class InterruptedReadingTests : IAsyncLifetime
         Assert.DoesNotContain(1, _commits);
     }
 
+    [Theory]
+    [InlineData("--from-beginning", 0)]
+    [InlineData("--until-end", 130)]
+    public async Task Consume_IsInterrupted_SucceedsOnlyIfItHasNoEnd(string option, int code)
+    {
+        ToolConfiguration configuration = new() { OutputStream = Stream.Null, Error = TextWriter.Null };
+        string[] arguments = ["consume", "orders", option, "-b", _cluster.BootstrapServers];
+        CancellationToken interrupted = new(canceled: true);
+
+        Assert.Equal(code, await Cli.Tool.CreateRoot().Parse(arguments).InvokeAsync(configuration, interrupted));
+    }
+
     /// <param name="script">Starts the tool. Its <c>$0</c> is a free path.</param>
     private async Task<long> LastCommitAfterHangUpAsync(string script)
     {

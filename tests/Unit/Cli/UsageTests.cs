@@ -50,6 +50,7 @@ public sealed class UsageTests
     [InlineData("produce -t orders", "'kraftsharp produce TOPIC'")]
     [InlineData("groups reset-offsets --topic t --to-earliest", "'kraftsharp groups reset-offsets GROUP TOPIC'")]
     [InlineData("topics create orders --replicas 3", "--replication-factor")]
+    [InlineData("topics create orders 3", "--partitions 3")]
     [InlineData("topics list --brokers=b:1", "--bootstrap-server")]
     [InlineData("consumer-groups --list", "'kraftsharp groups'")]
     [InlineData("backup restore", "'kraftsharp restore'")]

@@ -111,9 +111,9 @@ internal sealed class ConsumeCommand
                 await ReadAsync(context, maxRecords, printer, cancellation);
             }
         }
-        catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
+        catch (OperationCanceledException) when (cancellation.IsCancellationRequested && !context.Value(_untilEnd))
         {
-            // Ctrl+C is the normal way to stop an unbounded read.
+            // Ctrl+C is the normal way to stop a read without an end. With one, the output is incomplete.
         }
 
         return 0;

@@ -10,23 +10,31 @@ internal sealed record Contender(string Name, Side Side, bool Flushes)
     public static Contender[] Published(Side ours, Side kafka) =>
         [new("KRaftSharp", ours, true), new("Kafka", kafka, false), new("Kafka with a flush", kafka, true)];
 
-    /// <summary>Returns the runs of each contender, after one round that warms the code for its choice.</summary>
-    public static async Task<List<JsonObject>[]> MeasureAsync(
-        Turns turns, string row, Contender[] contenders, Func<Contender, Task<JsonObject>> run)
+    /// <summary>Warms up the clusters of the contenders.</summary>
+    /// <remarks>A JVM compiles its code again when it first meets the other choice, and that would fall into the
+    /// measured runs. So every third run has the choice of a cluster's last contender.</remarks>
+    public static async Task WarmAsync(
+        Turns turns, string row, Contender[] contenders, Func<Side, Task<JsonObject>> run, TimeSpan limit)
     {
-        await turns.MeasureAsync(row, contenders, RunAsync, maxRounds: 1);
-        List<JsonObject>[] runs = await turns.MeasureAsync(row, contenders, RunAsync);
-        foreach (Side side in contenders.Select(static one => one.Side).Distinct())
+        foreach (IGrouping<Side, Contender> own in contenders.GroupBy(static one => one.Side))
         {
-            await side.SetFlushAsync(!side.IsKafka);
+            int runs = 0;
+            await turns.WarmAsync(row, [own.Key], RunAsync, limit);
+
+            async Task<JsonObject> RunAsync(Side side)
+            {
+                await side.SetFlushAsync((runs++ % 3 == 0 ? own.Last() : own.First()).Flushes);
+                return await run(side);
+            }
         }
+    }
 
-        return runs;
-
-        async Task<JsonObject> RunAsync(Contender contender)
+    /// <summary>Returns the runs of each contender.</summary>
+    public static Task<List<JsonObject>[]> MeasureAsync(
+        Turns turns, string row, Contender[] contenders, Func<Contender, Task<JsonObject>> run) =>
+        turns.MeasureAsync(row, contenders, async contender =>
         {
             await contender.Side.SetFlushAsync(contender.Flushes);
             return await run(contender);
-        }
-    }
+        });
 }

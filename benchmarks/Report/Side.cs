@@ -15,7 +15,6 @@ internal sealed class Side(string name, string script, string data, int portBase
     private const string Flush = "log.flush.interval.messages";
 
     private bool _isSecure;
-    private bool _flushes;
 
     public string Name => name;
 
@@ -27,6 +26,8 @@ internal sealed class Side(string name, string script, string data, int portBase
     public bool IsKafka => flags.Contains("--kafka");
 
     public int Nodes { get; private set; }
+
+    public bool Flushes { get; private set; }
 
     public string Servers =>
         string.Join(',', Enumerable.Range(1, Nodes).Select(id => $"127.0.0.1:{portBase + (id * PortStep)}"));
@@ -51,7 +52,7 @@ internal sealed class Side(string name, string script, string data, int portBase
     {
         Nodes = nodes;
         _isSecure = options.Contains("--secure");
-        _flushes = !IsKafka;
+        Flushes = !IsKafka;
 
         // Each run deletes its topic. With Kafka's delay of a minute, the files would fill the page cache.
         string config = data + ".properties";
@@ -76,9 +77,9 @@ internal sealed class Side(string name, string script, string data, int portBase
     /// <summary>Lets the running nodes flush each record, or none.</summary>
     public async Task SetFlushAsync(bool flushes)
     {
-        if (flushes != _flushes)
+        if (flushes != Flushes)
         {
-            _flushes = flushes;
+            Flushes = flushes;
             await using KafkaAdmin admin = OpenAdmin();
             await admin.Configs.AlterAsync(
                 ConfigResource.AllBrokers, [ConfigChange.Set(Flush, $"{(flushes ? 1 : long.MaxValue)}")]);

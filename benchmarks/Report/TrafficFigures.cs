@@ -45,7 +45,7 @@ internal sealed class TrafficFigures(Side[] sides, Turns turns, Process load)
             // Later loads use mostly the code that the first one has warmed.
             string row = Side.Row(nodes, shape.Name);
             TimeSpan limit = TimeSpan.FromSeconds(index == 0 ? 240 : 60);
-            await turns.WarmAsync(row, sides, side => RunAsync(side, shape), limit);
+            await Contender.WarmAsync(turns, row, _contenders, side => RunAsync(side, shape), limit);
             List<JsonObject>[] runs =
                 await Contender.MeasureAsync(turns, row, _contenders, one => RunAsync(one.Side, shape));
             await AskAsync("close");

@@ -84,7 +84,7 @@ internal sealed class WriteFigures(Side ours, Side kafka, Side[] others, Turns t
         List<double> floors = [];
         List<JsonObject>[] runs = await new WriteRuns(turns, row, shape).MeasureAsync(
             _contenders, maxWarmupSeconds, nodes == ReplicatedFloor.Nodes ? AddFloorAsync : null);
-        _rates.Add(row, [.. Turns.FiguresOf(runs[..3], "mb_s"), Figure.Of(floors.Skip(1).DefaultIfEmpty(double.NaN))]);
+        _rates.Add(row, [.. Turns.FiguresOf(runs[..3], "mb_s"), Figure.Of(floors.DefaultIfEmpty(double.NaN))]);
         _costs.Add(row, Turns.FiguresOf(runs[..3], "cpu_s_per_gb"));
         _unflushed.Add(row, RatiosOf(runs[3], runs[0]));
         _against.Add(row, RatiosOf(runs[^1], runs[0]));
@@ -104,7 +104,7 @@ internal sealed class WriteFigures(Side ours, Side kafka, Side[] others, Turns t
         }
 
         string load = Side.Row(nodes, "latency");
-        await turns.WarmAsync(load, _sides, SendAsync, TimeSpan.FromSeconds(30));
+        await Contender.WarmAsync(turns, load, _contenders, SendAsync, TimeSpan.FromSeconds(30));
         List<JsonObject>[] runs = await Contender.MeasureAsync(turns, load, _contenders, one => SendAsync(one.Side));
         foreach ((Contender contender, List<JsonObject> own) in _contenders.Zip(runs))
         {

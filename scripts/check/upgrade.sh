@@ -45,6 +45,8 @@ git -C "$root" archive "$commit" README.md docs samples | tar -x -C "$sources"
 cp "$root"/Directory.* "$root/global.json" "$sources"
 sed -i -e "s|\.\./\.\./src|$root/src|g" -e 's|>net[0-9.]*</TargetFramework>|>net11.0</TargetFramework>|' \
   "$sources"/samples/*/*.csproj
+# A record with a key is now retried in place, so a test no longer finds it in a retry topic (see the upgrade page).
+sed -i '/Assert.Single(.*orders.shipping.retry-3/d' "$sources/samples/Shop.Tests/OrderTests.cs"
 (cd "$sources" && printf '<Solution>%s</Solution>' "$(printf '<Project Path="%s" />' samples/*/*.csproj)" >samples.slnx)
 retrying "build" dotnet build "$sources/samples.slnx" -c Release -p:RunAnalyzers=false \
   -p:ShouldUnsetParentConfigurationAndPlatform=false || fail "the samples of the release do not compile"

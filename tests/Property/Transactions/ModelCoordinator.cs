@@ -60,14 +60,10 @@ internal sealed class ModelCoordinator : ITransactionMarkers
         DeferredResponse<T> response = new();
         int term = _term;
         Run(operation(_state, response), isTimer: false);
-        if (response.Task.IsCompleted)
-        {
-            Hear();
-        }
-        else
-        {
-            response.Task.GetAwaiter().OnCompleted(Hear);
-        }
+
+        // An awaiter would continue on another thread if a timer, which has a context of its own, sets the response.
+        _ = response.Task.ContinueWith(
+            _ => Hear(), CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
 
         void Hear()
         {

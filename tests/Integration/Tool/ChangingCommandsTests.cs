@@ -14,7 +14,7 @@ public sealed class ChangingCommandsTests
         "topics list", "topics describe", "configs describe", "configs list", "groups list", "groups describe",
         "schemas list", "schemas show", "schemas check", "backup list", "backup verify", "tier strays list",
         "partitions moves", "partitions offsets", "partitions verify", "mirror status", "mirror verify",
-        "cluster safe-to-restart", "partitions for-key",
+        "cluster safe-to-restart", "partitions for-key", "support-bundle",
         "cluster describe", "cluster health", "cluster log-dirs", "quorum describe", "features describe", "users list",
         "acls list", "quotas list", "tokens list", "transactions list", "transactions describe",
         "transactions producers", "transactions find-hanging", "groups wait",

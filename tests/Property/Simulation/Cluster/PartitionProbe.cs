@@ -1,5 +1,6 @@
 using KRaftSharp.Broker.Replication.Partitions;
 using KRaftSharp.Log;
+using KRaftSharp.Log.Integrity;
 using KRaftSharp.Tests.Property.Simulation.Checkers;
 using KRaftSharp.Tests.Property.Simulation.Stories;
 
@@ -14,6 +15,10 @@ internal sealed class PartitionProbe(PartitionChecker offsets, CommittedLogCheck
     public PartitionNarrator? Narrator { get; init; }
 
     private readonly Dictionary<(int NodeId, string Partition), Seen> _seen = [];
+
+    /// <summary>The end of the cleanings that closed logs had begun. A stop can come after the swap of a segment, and
+    /// before the checkpoint that tells the next life of it.</summary>
+    private readonly Dictionary<string, long> _formerCleanings = [];
 
     /// <summary>The replicas of each node at the last inspection, with their observed state.</summary>
     private readonly Dictionary<int, (IReadOnlyList<Partition> Replicas, Seen[] Seen)> _current = [];
@@ -52,8 +57,8 @@ internal sealed class PartitionProbe(PartitionChecker offsets, CommittedLogCheck
     }
 
     /// <summary>True if any replica was compacted beyond the offset.</summary>
-    public bool IsCompacted(string partition, long offset) =>
-        _seen.Values.Any(seen => seen.Name == partition && seen.Log.CleanedTo > offset);
+    public bool IsCompacted(string partition, long offset) => _formerCleanings.GetValueOrDefault(partition) > offset
+        || _seen.Values.Any(seen => seen.Name == partition && seen.Log.CleanedTo > offset);
 
     /// <summary>Returns a replica's last observed log end offset, or -1.</summary>
     public long LogEndOf(int nodeId, string partition) =>
@@ -67,6 +72,8 @@ internal sealed class PartitionProbe(PartitionChecker offsets, CommittedLogCheck
         if (!_seen.TryGetValue((machine.Id, name), out Seen? seen) || seen.Life != machine.Life
             || seen.Log != partition.Log)
         {
+            _formerCleanings[name] = Math.Max(_formerCleanings.GetValueOrDefault(name), seen?.Log.CompactedEnd() ?? 0);
+
             // A replica that was moved away and back also starts empty.
             seen = new Seen(name, machine.Life, partition.Log);
             _seen[(machine.Id, name)] = seen;

@@ -205,17 +205,17 @@ public sealed class ConsoleRecordTests(ThreeNodes cluster, ConsoleFixture consol
     public async Task Export_OfAvroRecords_IsProducedAgainWithoutTheRegistrysAddress()
     {
         Require.All(Installed.Chromium);
-        await console.CreateAsync("console-typed");
-        await RegisterAsync("console-typed-value", Version1);
-        await using ConsolePage page = await console.OpenAsync("topics/console-typed");
+        await console.CreateAsync("console-reexport");
+        await RegisterAsync("console-reexport-value", Version1);
+        await using ConsolePage page = await console.OpenAsync("topics/console-reexport");
         await page.BeginAsync("Produce", "Value", """{"id":7}""");
         await page.SubmitAsync("AVRO", ".records");
-        string file = cluster.PathOf("console-typed");
+        string file = cluster.PathOf("console-reexport");
         await File.WriteAllTextAsync(file, await ExportAsync(page, "jsonl", "1 record"));
 
-        await cluster.ToolAsync("produce", "console-typed", "--format", "json", "--file", file);
+        await cluster.ToolAsync("produce", "console-reexport", "--format", "json", "--file", file);
 
-        string stored = await cluster.ToolAsync("consume", "console-typed", "-f", @"%x\n", "-o", "0", "-e");
+        string stored = await cluster.ToolAsync("consume", "console-reexport", "-f", @"%x\n", "-o", "0", "-e");
         Assert.Matches(@"^(00[0-9a-f]{8}0e\n)\1$", stored);
     }
 

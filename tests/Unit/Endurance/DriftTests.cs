@@ -2,7 +2,7 @@ using KRaftSharp.Chaos.Endurance.Judging;
 
 namespace KRaftSharp.Tests.Unit.Endurance;
 
-/// <summary>What <c>scripts/soak.sh endurance</c> counts as drift. At a level of 100, the allowance is 52.</summary>
+/// <summary>The rule for drift in <c>scripts/soak.sh endurance</c>. At a level of 100, the allowance is 52.</summary>
 public sealed class DriftTests
 {
     private const int Samples = 1000;

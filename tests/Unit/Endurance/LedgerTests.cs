@@ -2,7 +2,7 @@ using KRaftSharp.Chaos.Endurance.Judging;
 
 namespace KRaftSharp.Tests.Unit.Endurance;
 
-/// <summary>How <c>scripts/soak.sh endurance</c> counts records.</summary>
+/// <summary>The count of records in <c>scripts/soak.sh endurance</c>.</summary>
 public sealed class LedgerTests
 {
     private readonly Findings _findings = new();

@@ -42,6 +42,8 @@ internal sealed class HostileBroker : IAsyncDisposable
 
     public int ClosedConnections => Volatile.Read(ref _closed);
 
+    /// <summary>The connections that have carried a request. A client sometimes closes a new connection unused, because
+    /// the system gave it the port of a local cluster (see <c>Dialer</c>).</summary>
     public int Connections => Volatile.Read(ref _connections);
 
     /// <summary>Builds a frame with the given length prefix.</summary>
@@ -90,7 +92,6 @@ internal sealed class HostileBroker : IAsyncDisposable
             while (true)
             {
                 Socket socket = await _listener.AcceptSocketAsync();
-                Interlocked.Increment(ref _connections);
                 lock (_sockets)
                 {
                     _sockets.Add(socket);
@@ -109,12 +110,15 @@ internal sealed class HostileBroker : IAsyncDisposable
     private async Task ServeAsync(Socket socket)
     {
         using NetworkStream stream = new(socket, ownsSocket: true);
+        bool isUsed = false;
         try
         {
             while (true)
             {
                 byte[] length = new byte[sizeof(int)];
                 await stream.ReadExactlyAsync(length);
+                Interlocked.Add(ref _connections, isUsed ? 0 : 1);
+                isUsed = true;
                 byte[] frame = new byte[BinaryPrimitives.ReadInt32BigEndian(length)];
                 await stream.ReadExactlyAsync(frame);
                 ApiKey key = (ApiKey)BinaryPrimitives.ReadInt16BigEndian(frame);
@@ -132,7 +136,7 @@ internal sealed class HostileBroker : IAsyncDisposable
         }
         catch (Exception error) when (error is IOException or ObjectDisposedException)
         {
-            Interlocked.Increment(ref _closed);
+            Interlocked.Add(ref _closed, isUsed ? 1 : 0);
         }
     }
 

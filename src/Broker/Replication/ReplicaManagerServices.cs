@@ -49,7 +49,8 @@ public sealed record ReplicaManagerServices
     public Func<double> MoveBytesPerSecond { get; init; } = static () => double.MaxValue;
 
     /// <summary>Returns the number of fetchers for each leader, given an image.</summary>
-    internal Func<MetadataImage, FetcherCount> FetcherCount { get; init; } = static _ => new(1, 1, 1);
+    internal Func<MetadataImage, FetcherCount> FetcherCount { get; init; } =
+        static _ => Fetching.FetcherCount.Exactly(1);
 
     /// <summary>Runs work that waits for the disk on another thread. Null in a single-threaded environment.</summary>
     public Action<Action>? Offload { get; init; }

@@ -8,6 +8,8 @@ internal sealed class FetchedPartition(Partition partition, int leaderEpoch)
 {
     public const int MaxUnflushedBytes = 32 * 1024 * 1024;
 
+    private (long Offset, int LastEpoch) _end;
+
     public Partition Partition => partition;
 
     public int LeaderEpoch => leaderEpoch;
@@ -80,13 +82,21 @@ internal sealed class FetchedPartition(Partition partition, int leaderEpoch)
 
     public long SentLogStart { get; private set; } = -1;
 
-    /// <summary>Reads the log's current position. Returns false if the leader's session already has it.</summary>
-    public bool TryRefresh()
+    /// <summary>Reads the log end that the next fetch will name.</summary>
+    public void ReadEnd()
     {
         long offset = partition.Log.FetchOffset;
         int lastEpoch = offset < partition.Log.LogEndOffset
             ? partition.Log.Epochs.EpochOf(offset - 1)
             : partition.Log.LatestEpoch;
+        _end = (offset, lastEpoch);
+    }
+
+    /// <summary>Takes the end of <see cref="ReadEnd"/> for a request. Returns false if the leader's session already has
+    /// it.</summary>
+    public bool TryRefresh()
+    {
+        (long offset, int lastEpoch) = _end;
 
         // The leader takes the reported log start as the confirmation of a DeleteRecords request. So report only a log
         // start that is on the disk.

@@ -200,6 +200,9 @@ internal sealed class ReplicaFetcher : IDisposable
 
         PauseThrottled();
 
+        // A partition's former fetcher can still append. So the ends are read first, and the flushes then cover them.
+        _listed.ForEach(static fetched => fetched.ReadEnd());
+
         // A flush can end on another thread at any moment, so the partitions are asked only once.
         if (_listed.FindAll(NeedsFlush) is [_, ..] due)
         {

@@ -68,6 +68,34 @@ public sealed class FollowerFlushTests
     }
 
     [Fact]
+    public void Fetch_FormerFetcherAppendsAtAnyMoment_NamesOnlyFlushedRecords()
+    {
+        int appends = 0;
+        for (int moment = 0; moment < 30; moment++)
+        {
+            WatchedTime? time = null;
+            LoneBroker broker = new(services => services with { Time = time = new(services.Time) });
+            broker.LogOptions = _broker.LogOptions;
+            broker.Assign(leader: 2).Respond(Records([0]));
+            int reads = 0;
+            time!.OnRead = () =>
+            {
+                if (reads++ == moment)
+                {
+                    long end = broker.Log.LogEndOffset;
+                    appends += broker.Log.AppendAsFollower(Records([end]).Records!.Value, 0).IsSuccess ? 1 : 0;
+                }
+            };
+
+            broker.Respond(Records([1]));
+
+            Assert.InRange(broker.SentFetch().Listed().Single().FetchOffset, 0, broker.Log.RecoveryPoint);
+        }
+
+        Assert.InRange(appends, 1, 29);
+    }
+
+    [Fact]
     public void Replica_CatchesUp_FlushesOnlyWhenItReachesTheHighWatermark()
     {
         _broker.Assign(leader: 2, isr: [2]).Respond(Records([0], highWatermark: 2));
@@ -105,4 +133,22 @@ public sealed class FollowerFlushTests
 
     private IEnumerable<(int Partition, long Offset)> Acknowledged() =>
         _broker.SentFetch().Listed().Select(static one => (one.Partition, one.FetchOffset));
+
+    private sealed class WatchedTime(TimeProvider inner) : TimeProvider
+    {
+        public Action? OnRead { get; set; }
+
+        public override long TimestampFrequency => inner.TimestampFrequency;
+
+        public override DateTimeOffset GetUtcNow() => inner.GetUtcNow();
+
+        public override long GetTimestamp()
+        {
+            OnRead?.Invoke();
+            return inner.GetTimestamp();
+        }
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
+            inner.CreateTimer(callback, state, dueTime, period);
+    }
 }

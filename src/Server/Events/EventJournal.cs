@@ -16,6 +16,9 @@ internal sealed class EventJournal : IAsyncDisposable
 {
     public const string FileName = "kraftsharp-events.jsonl";
 
+    // An empty file, which needs no space. It exists while the events' file lacks events that could not be written.
+    private const string BehindSuffix = ".behind";
+
     private const long MinReplacedBytes = 1 << 20;
 
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(5);
@@ -56,7 +59,13 @@ internal sealed class EventJournal : IAsyncDisposable
         _retry = time.CreateTimer(_ => Retry(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         try
         {
-            events.Restore(storage.FileExists(_path) ? EventLines.Parse(storage.ReadAllBytes(_path)) : []);
+            List<KeptEvent> entries = storage.FileExists(_path) ? EventLines.Parse(storage.ReadAllBytes(_path)) : [];
+            if (storage.FileExists(_path + BehindSuffix))
+            {
+                entries.Add(new KeptEvent(time.WallClockMs()));
+            }
+
+            events.Restore(entries);
         }
         catch (StorageException error)
         {
@@ -95,7 +104,7 @@ internal sealed class EventJournal : IAsyncDisposable
         {
             try
             {
-                await _storage.RunFlushesAsync(Write);
+                await _storage.RunFlushesAsync(WriteOrMark);
                 _conditions.Clear(Unsaved, _path);
             }
             catch (StorageException error)
@@ -105,6 +114,19 @@ internal sealed class EventJournal : IAsyncDisposable
                 _conditions.Raise(Unsaved, _path, new(error.Message));
                 _retry.Change(RetryDelay, Timeout.InfiniteTimeSpan);
             }
+        }
+    }
+
+    private void WriteOrMark()
+    {
+        try
+        {
+            Write();
+        }
+        catch (StorageException)
+        {
+            _storage.Open(_path + BehindSuffix, StorageOpenMode.OpenOrCreate).Dispose();
+            throw;
         }
     }
 
@@ -119,6 +141,7 @@ internal sealed class EventJournal : IAsyncDisposable
             _space?.Refresh();
             RequireRoom(lines.Length);
             _storage.WriteAtomically(_path, lines);
+            _storage.Delete(_path + BehindSuffix);
             _replacedBytes = lines.Length;
             _lastId = newestId ?? 0;
             return;

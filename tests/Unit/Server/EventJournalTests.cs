@@ -156,6 +156,27 @@ public sealed class EventJournalTests
         Assert.Contains("new", Stored());
     }
 
+    [Fact]
+    public async Task Node_RestartsBeforeItCouldStoreItsEvents_SaysThatTheyAreCompleteOnlySinceThen()
+    {
+        await RunAsync(log => log.Add(Change("old")));
+        _storage.OnSpace = (_, _) => (1 << 20, 1000);
+        GuardedStorage full = new(_storage, [new DirectorySpace(_storage, "/data", reserveBytes: 16_000)]);
+        EventLog events = EventLog.Detached(_time);
+        await using (EventJournal journal = new(events, full, "/data", _board, _time))
+        {
+            journal.Start();
+            events.Add(Change("lost"));
+        }
+
+        EventLog restarted = await RunAsync(_ => { });
+        long restartMs = _time.NowMs;
+        EventLog later = await RunAsync(_ => { });
+
+        Assert.Equal(["old"], restarted.Read().Events.Select(one => one.What));
+        Assert.Equal((restartMs, restartMs), (restarted.Read().SinceMs, later.Read().SinceMs));
+    }
+
     private static NodeEvent Change(string what) => new(EventKinds.Change, "cluster", what);
 
     private bool Advance()

@@ -34,13 +34,14 @@ internal sealed class Side(string name, string script, string data, int portBase
 
     public int[] Pids => [.. Enumerable.Range(1, Nodes).Select(PidOf)];
 
-    private Dictionary<string, string> AdminConfig => _isSecure
-        ? new(PropertyFile.Parse(File.ReadAllText(Path.Combine(data, "security/admin.properties"))))
-        : new() { ["bootstrap.servers"] = Servers };
-
     public static string Row(int nodes, string load) => $"{(nodes == 1 ? "One node" : "Three nodes")}, {load}";
 
-    public KafkaAdmin OpenAdmin() => KafkaAdmin.Create(AdminOptions.FromProperties(AdminConfig));
+    /// <param name="kind">"properties" for the form of Java and our client, or "conf" for that of librdkafka.</param>
+    public Dictionary<string, string> ConfigOf(string user, string kind = "properties") => _isSecure
+        ? new(PropertyFile.Parse(File.ReadAllText(Path.Combine(data, $"security/{user}.{kind}"))))
+        : new() { ["bootstrap.servers"] = Servers };
+
+    public KafkaAdmin OpenAdmin() => KafkaAdmin.Create(AdminOptions.FromProperties(ConfigOf("admin")));
 
     public int PidOf(int node) =>
         int.Parse(File.ReadAllText(Path.Combine(data, $"{node}.pid")), CultureInfo.InvariantCulture);

@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
 using KRaftSharp.Client.Admin;
-using KRaftSharp.Client.Configuration;
 
 namespace KRaftSharp.Benchmarks.Report;
 
@@ -27,11 +26,6 @@ internal sealed class WideFigures(Side[] sides, Turns turns, string root, string
         await MeasureAsync(isSecure: true, isQuick ? [200] : [1, 2000]);
         return _table;
     }
-
-    /// <param name="kind">"properties" for the form of Java and our client, or "conf" for that of librdkafka.</param>
-    private static Dictionary<string, string> ConfigOf(Side side, bool isSecure, string user, string kind) => isSecure
-        ? new(PropertyFile.Parse(File.ReadAllText(Path.Combine(side.Data, $"security/{user}.{kind}"))))
-        : new() { ["bootstrap.servers"] = side.Servers };
 
     private async Task MeasureAsync(bool isSecure, int[] sizes)
     {
@@ -72,8 +66,7 @@ internal sealed class WideFigures(Side[] sides, Turns turns, string root, string
             CultureInfo.InvariantCulture,
             $"{partitions:N0}, {(hasSession ? "with" : "without")} a session{(isSecure ? ", TLS and ACLs" : "")}");
         Dictionary<Side, WideLoad> loads = sides.ToDictionary(side => side, side => new WideLoad(
-            topic, partitions, ConfigOf(side, isSecure, Reader, "conf"),
-            hasSession ? ConfigOf(side, isSecure, Reader, "properties") : null));
+            topic, partitions, side.ConfigOf(Reader, "conf"), hasSession ? side.ConfigOf(Reader) : null));
         await turns.WarmAsync(row, sides, RunAsync, TimeSpan.FromSeconds(60));
         List<JsonObject>[] runs = await turns.MeasureAsync(row, sides, RunAsync);
         foreach (WideLoad load in loads.Values)

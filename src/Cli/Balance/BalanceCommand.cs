@@ -101,11 +101,13 @@ internal sealed class BalanceCommand
     {
         // The run outlasts a change of the controller, so its client must not give up at an outage.
         AdminOptions options = context.Config(warns: false).Build(AdminOptions.FromProperties);
-        await using KafkaAdmin admin = KafkaAdmin.Create(options with { ClientId = BalanceConfigs.ClientId });
+        string clientId = options.ClientId == ClusterOptions.ClientId ? BalanceConfigs.ClientId : options.ClientId;
+        await using KafkaAdmin admin = KafkaAdmin.Create(options with { ClientId = clientId });
         using BalanceOutput output = new(context, plan);
         AdminCluster cluster = new(admin, CancellationToken.None) { DiskMaxPercent = diskMaxPercent };
         RunServices services = new(cluster, TimeProvider.System, _ => new(head.Rate), output.Warn)
         {
+            ClientId = clientId,
             Planned = output.Planned,
             Progressed = output.Progressed,
         };

@@ -11,6 +11,7 @@ internal sealed class ClusterOptions
     private const string ServersVariable = "KRAFTSHARP_BOOTSTRAP";
     private const string ConfigVariable = "KRAFTSHARP_COMMAND_CONFIG";
     private const string PortVariable = "KRAFTSHARP_PORT_BASE";
+    public const string ClientId = "kraftsharp-cli";
     public const string AdminVariable = "KRAFTSHARP_ADMIN";
     public const string RegistryVariable = "KRAFTSHARP_REGISTRY";
 
@@ -169,7 +170,7 @@ internal sealed class ClusterOptions
             properties["bootstrap.servers"] = profile.BootstrapServer;
         }
 
-        properties.TryAdd("client.id", "kraftsharp-cli");
+        properties.TryAdd("client.id", ClientId);
         if (!HasTimeout(arguments) && !properties.Keys.Any(key => key is ClientConfig.TimeoutKey or "max.block.ms"))
         {
             // Unless the user has chosen a timeout, fail quickly if no broker listens. Otherwise the client would retry

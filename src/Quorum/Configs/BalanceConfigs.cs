@@ -16,8 +16,7 @@ public static class BalanceConfigs
     /// <summary>The start of the undeclared keys in which the balancer stores its work in progress.</summary>
     public const string RunPrefix = "kraftsharp.balance.run|";
 
-    /// <summary>The client id of a run's requests, in the controller and in the CLI. It tells the steps of a balance
-    /// from the changes that an operator makes meanwhile.</summary>
+    /// <summary>The client id of a run's requests, unless the user has given the CLI one.</summary>
     public const string ClientId = "balancer";
 
     /// <summary>The key of one broker that a drain sets to <see cref="AllDirs"/> (KIP-1066).</summary>
@@ -26,6 +25,10 @@ public static class BalanceConfigs
 
     /// <summary>Returns the run's key for a broker that must still be cordoned.</summary>
     public static string PendingCordon(int broker) => $"{RunPrefix}cordon|{broker}";
+
+    /// <summary>Returns the run's key for its client id, which tells the steps of a balance from the changes that an
+    /// operator makes meanwhile.</summary>
+    public static string RunClient(string? clientId) => $"{RunPrefix}client|{clientId}";
 
     /// <summary>Returns the run's key for a throttle that it has set.</summary>
     public static string Override(int resourceType, string resource, string key, string value) =>

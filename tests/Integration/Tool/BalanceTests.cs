@@ -72,9 +72,12 @@ public sealed class BalanceTests : IAsyncLifetime
         Assert.Equal(8, plan.Json.GetProperty("brokers")[2].GetProperty("replicasAfter").GetInt32());
         Assert.Equal("12 12 0", await CountsAsync(_admin, 2));
 
-        AssertEnds(0, "elected the preferred leaders", await ToolAsync("balance --execute --throttle 10MB/s"));
+        await File.WriteAllTextAsync(_file, "client.id=ops");
+        AssertEnds(
+            0, "elected the preferred leaders",
+            await ToolAsync($"balance --execute --throttle 10MB/s --command-config {_file}"));
         Assert.Equal("8 8 8", await CountsAsync(_admin, 2));
-        Assert.Contains("began to reassign", (await ToolAsync("events --kind balance")).Output);
+        Assert.Contains("began to reassign", (await ToolAsync("events --kind balance --client ops")).Output);
         Assert.DoesNotContain("began to reassign", (await ToolAsync("events --kind change")).Output);
         Assert.Equal(0, (await ToolAsync("balance --output json")).Json.GetProperty("partitions").GetArrayLength());
         Assert.Equal($"{ReassignmentThrottle.LeaderRate}=777", Assert.Single(await ConfigsAsync()));

@@ -46,8 +46,8 @@ internal sealed class ChangeWatch(EventLog events, Func<MetadataImage> image, Ef
         return new PendingChanges(events, before.Topics, changes, IsCheck(request))
         {
             Api = request.Key,
-            IsOfBalance = clientId == BalanceConfigs.ClientId
-                && before.Configs.Written(ConfigResource.DefaultBroker).Keys.Any(BalanceConfigs.IsRunKey),
+            IsOfBalance = before.Configs.Written(ConfigResource.DefaultBroker)
+                .ContainsKey(BalanceConfigs.RunClient(clientId)),
             HasUnsentNames = request switch
             {
                 DeleteTopicsRequest delete => delete.Topics.Exists(static one => one.Name is null),

@@ -53,7 +53,7 @@ internal sealed class BalanceRun
     public BalanceRun(RunServices services, RunHead head, IEnumerable<int> drained, PlanReport? plan = null)
     {
         (_services, _given, _isAutomatic) = (services, plan, head.Owner == RunHead.Automatic);
-        _store = new RunStore(services.Cluster, head);
+        _store = new RunStore(services.Cluster, head, services.ClientId);
         _running = new RunningMoves(services, Record);
         _throttles = new RunThrottles(services.Cluster, _store);
         Record.Cordons.UnionWith(drained);

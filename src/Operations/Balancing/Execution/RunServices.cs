@@ -1,4 +1,5 @@
 using KRaftSharp.Operations.Balancing.Planning;
+using KRaftSharp.Quorum.Configs;
 
 namespace KRaftSharp.Operations.Balancing.Execution;
 
@@ -8,6 +9,9 @@ namespace KRaftSharp.Operations.Balancing.Execution;
 internal sealed record RunServices(
     IBalanceCluster Cluster, TimeProvider Time, Func<ClusterState, RunPermit> Permit, Action<string> Warn)
 {
+    /// <summary>The client id with which <see cref="Cluster"/> sends its requests.</summary>
+    public string ClientId { get; init; } = BalanceConfigs.ClientId;
+
     /// <summary>Receives each plan that the run makes, also an empty one.</summary>
     public Action<PlanReport>? Planned { get; init; }
 

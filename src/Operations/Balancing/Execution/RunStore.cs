@@ -9,7 +9,7 @@ namespace KRaftSharp.Operations.Balancing.Execution;
 /// show one that was just deleted. And a write that times out may or may not have happened. So this class tracks which
 /// keys the cluster certainly has and which it possibly has. A save adds each wanted key that is not certain, and
 /// deletes each unwanted one that is possible.</remarks>
-internal sealed class RunStore(IBalanceCluster cluster, RunHead head)
+internal sealed class RunStore(IBalanceCluster cluster, RunHead head, string clientId)
 {
     /// <summary>If this owner's head is missing from more than this many reads in a row, the broker does not just lag.
     /// Another process has taken the run over, has finished it, and has deleted the record.</summary>
@@ -57,7 +57,7 @@ internal sealed class RunStore(IBalanceCluster cluster, RunHead head)
     }
 
     /// <summary>Makes the stored keys equal to the record, in one atomic change.</summary>
-    public Task SaveAsync() => SaveAsync(Record.Keys());
+    public Task SaveAsync() => SaveAsync(Record.Keys().Append(BalanceConfigs.RunClient(clientId)));
 
     /// <summary>Deletes the record, or leaves its remaining work to a successor.</summary>
     public Task ReleaseAsync()

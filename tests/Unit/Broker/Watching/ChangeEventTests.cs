@@ -302,7 +302,7 @@ public sealed class ChangeEventTests
     {
         ManualConnection job = Cluster.As(client);
         job.Call(Creation("t"));
-        job.Call(Alteration(4, "", ("kraftsharp.balance.run|cordon|9", isRunning ? "" : null)));
+        job.Call(Alteration(4, "", ("kraftsharp.balance.run|client|balancer", isRunning ? "" : null)));
 
         job.Call(Alteration(2, "t", ("leader.replication.throttled.replicas", "0:1"), ("retention.ms", "5")));
 

@@ -9,15 +9,20 @@ internal static partial class StandardOutput
     private const short PollOut = 0x4;
     private const short PollErrorOrHangUp = 0x8 | 0x10;
     private const nuint BytesToRead = 0x541B; // FIONREAD
+    private const nuint BytesToSend = 0x5411; // SIOCOUTQ, which fails for a file
     private const int PipeSize = 1032; // F_GETPIPE_SZ, which fails for all but a pipe, with or without a name
 
-    /// <summary>False for a terminal. Only Linux also tells a file from a pipe.</summary>
-    public static bool MayBePipe => OperatingSystem.IsLinux() ? Ask(1, PipeSize) > 0 : Console.IsOutputRedirected;
+    /// <summary>False for a terminal. Only Linux also tells a file from a pipe. A socket counts as a pipe, because
+    /// Node.js and some shells use it as one.</summary>
+    public static bool MayBePipe =>
+        Console.IsOutputRedirected && (!OperatingSystem.IsLinux() || Control(1, UnreadBytes, out _) == 0);
+
+    private static nuint UnreadBytes => Ask(1, PipeSize) > 0 ? BytesToRead : BytesToSend;
 
     /// <summary>Returns the bytes in the pipe that its reader has not taken. Only Linux tells them to the writer.
     /// </summary>
     public static int CountUnread() =>
-        OperatingSystem.IsLinux() && Control(1, BytesToRead, out int count) == 0 ? count : 0;
+        OperatingSystem.IsLinux() && Control(1, UnreadBytes, out int count) == 0 ? count : 0;
 
     public static bool IsClosed()
     {

@@ -49,8 +49,8 @@ internal static class ForeignWords
     private static string? OfRecords(string command, string word) => (command, word) switch
     {
         ("produce", not ['-', ..]) =>
-            "records come from the standard input, or from one --file. To send each of several files as a record, run "
-            + "'kraftsharp produce TOPIC --whole --file FILE' for each",
+            "records come from the standard input, or from one --file, so run the command once for each file. To send "
+            + "a file as a single record, use --whole --file FILE",
         ("produce", "-K" or "--property" or "--reader-property") =>
             "--key-separator splits each line into key and value, and --header adds a header",
         ("produce", "-l") => "--file sends the lines of a file",

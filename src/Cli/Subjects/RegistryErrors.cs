@@ -26,8 +26,9 @@ internal static class RegistryErrors
     /// <summary>Returns null unless the error is that a schema uses a type from another file.</summary>
     public static string? HintOnReference(string message) =>
         message.Contains("not among the references", StringComparison.Ordinal)
-            ? "register the other schema first, and add --reference NAME=SUBJECT; NAME is the path in Protobuf's "
-                + "import, the full name of Avro's type, or the $ref of JSON Schema"
+            ? "Avro's own types are null, boolean, int, long, float, double, bytes and string. For a type of another "
+                + "file, register the other schema first, and add --reference NAME=SUBJECT; NAME is the path in "
+                + "Protobuf's import, the full name of Avro's type, or the $ref of JSON Schema"
             : null;
 
     /// <summary>Returns the error for a missing subject, with the subject that was probably meant.</summary>

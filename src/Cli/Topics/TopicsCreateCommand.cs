@@ -33,7 +33,7 @@ internal static class TopicsCreateCommand
         };
         return command.Run(options, async (context, cancellation) =>
         {
-            RejectCountAsName(context.Required(names));
+            RejectSettingAsName(context.Required(names));
             ConfigChange[] settings = [.. ConfigEdits.Parse(context.Value(configs))];
             bool checkOnly = context.Value(dryRun);
             await using KafkaAdmin admin = context.Admin();
@@ -74,14 +74,16 @@ internal static class TopicsCreateCommand
         });
     }
 
-    private static void RejectCountAsName(string[] names)
+    /// <summary>Refuses a number or <c>key=value</c> beside a name, which would get the default settings.</summary>
+    private static void RejectSettingAsName(string[] names)
     {
-        string? count = names.SkipWhile(IsNumber).FirstOrDefault(IsNumber);
+        string? setting = names.FirstOrDefault(IsSetting);
         Usage.RejectIf(
-            count is not null,
-            $"'{count}' would be a topic of its own; use --partitions {count}, or create it with a separate command");
+            setting is not null && !names.All(IsSetting),
+            $"'{setting}' would be a topic of its own; give settings with options, as in --partitions 3, "
+            + "--replication-factor 3 or --config key=value, or create that topic with a separate command");
 
-        static bool IsNumber(string name) => name.All(char.IsAsciiDigit);
+        static bool IsSetting(string name) => name.All(char.IsAsciiDigit) || name.Contains('=');
     }
 
     private static ChangeReport Describe(

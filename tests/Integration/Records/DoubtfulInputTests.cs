@@ -147,6 +147,48 @@ public sealed class DoubtfulInputTests(RecordsNode node) : IDisposable
         await RefuseAsync(options, "tea", hint);
     }
 
+    [Theory]
+    [InlineData(" --key id", "{'id':1}\n{'id':2}", "--key-field id", " --key-format string")]
+    [InlineData(" -k alice", "hello from alice today", "with --key,", " -f string")]
+    [InlineData(" -f csv", "{'id':1}\n{'id':2}", "JSON lines", " --columns a --first-row data")]
+    public async Task Option_ThatTheInputContradicts_IsRefusedUntilItIsConfirmed(
+        string options, string input, string hint, string remedy)
+    {
+        await node.DoAsync($"topics create {_topic}");
+        input = input.Replace('\'', '"');
+
+        await RefuseAsync(options, input, hint);
+        await ProduceAsync(options + remedy, input);
+    }
+
+    [Theory]
+    [InlineData(" --key status", "{'status':'up'}")]
+    [InlineData(" --key status", "{'status':'up'}\n{'load':1}")]
+    [InlineData(" -k SEP", "aliceSEPtea")]
+    [InlineData(" -k :", "alice : tea")]
+    public async Task Key_WithoutEvidenceOfAMistake_IsSent(string options, string input)
+    {
+        await ProduceAsync(options, input.Replace('\'', '"'));
+
+        Assert.Equal(input.Split('\n').Length, (await ValuesAsync()).Length);
+    }
+
+    [Fact]
+    public async Task Table_PackedWithGzip_IsRefusedAsSuch()
+    {
+        await node.DoAsync($"topics create {_topic}");
+
+        await RefuseAsync($" -f csv --file {await WriteAsync("a.csv", "\u001f\u008b\b\0\n")}", "", "gunzip");
+    }
+
+    [Fact]
+    public async Task Consume_TopicWithATypo_GetsASuggestion()
+    {
+        await node.DoAsync($"topics create {_topic}");
+
+        Assert.Contains($"'{_topic}'", (await node.RunAsync($"consume {_topic}x --from-beginning -e")).Error);
+    }
+
     [Fact]
     public async Task EmptyValue_ForACompactedTopic_IsRefusedOnlyAmongOtherValues()
     {

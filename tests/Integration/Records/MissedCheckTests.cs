@@ -83,12 +83,14 @@ public sealed class MissedCheckTests
         ToolRun refused = await RunAsync(cluster, "produce orders", "tea");
         ToolRun elsewhere = await RunAsync(cluster, $"produce notes {other}", "tea");
         ToolRun written = await RunAsync(cluster, "produce notes", "tea");
+        ToolRun table = await RunAsync(cluster, "produce table -f csv", "id\n1");
         using IDisposable denied = cluster.Faults.Fail(ApiKey.Fetch, ErrorCode.TopicAuthorizationFailed);
         ToolRun unknown = await RunAsync(cluster, "produce orders", "tea");
 
         Assert.Contains("--format avro,", refused.Error);
         Assert.Contains("the schema registry gave no answer", elsewhere.Error);
         Assert.True(written.Code == 0, written.Error);
+        Assert.True(table.Code == 0, table.Error);
         Assert.Contains("the schema registry gave no answer", unknown.Error);
     }
 

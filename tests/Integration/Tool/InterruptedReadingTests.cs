@@ -1,9 +1,11 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
+using System.Net.Sockets;
 using KRaftSharp.Cli.Output;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Server.Hosting;
 using KRaftSharp.Testing;
+using Microsoft.Win32.SafeHandles;
 
 namespace KRaftSharp.Tests.Integration.Tool;
 
@@ -56,6 +58,29 @@ public sealed class InterruptedReadingTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Consume_ReaderOfASocketEndsWithoutReading_ReturnsToTheRecord()
+    {
+        Require.Linux("the count of the bytes in a socket");
+        UnixDomainSocketEndPoint path = new($"\0{Guid.NewGuid()}");
+        using Socket listener = new(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+        using Socket writer = new(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+        listener.Bind(path);
+        listener.Listen();
+        writer.Connect(path);
+        using Socket reader = listener.Accept();
+        string[] arguments = [typeof(Cli.Tool).Assembly.Location, .. Consume, "-e", "-b", _cluster.BootstrapServers];
+        using SafeFileHandle output = new(writer.Handle, ownsHandle: false);
+        using Process tool = Process.Start(
+            new ProcessStartInfo("dotnet", arguments) { StandardOutputHandle = output, RedirectStandardError = true })!;
+
+        await Wait.UntilAsync(() => reader.Available > 0);
+        reader.Close();
+
+        Assert.Contains("has ended early", await tool.StandardError.ReadToEndAsync());
+        Assert.Equal(0, _commits.LastOrDefault());
+    }
+
+    [Fact]
     public async Task Consume_ReaderEndsDuringAWrite_NeverCommitsItsRecords()
     {
         using SlowOutput output = new();
@@ -75,6 +100,7 @@ public sealed class InterruptedReadingTests : IAsyncLifetime
     [Theory]
     [InlineData("--from-beginning", 0)]
     [InlineData("--until-end", 130)]
+    [InlineData("--max-messages=5", 130)]
     public async Task Consume_IsInterrupted_SucceedsOnlyIfItHasNoEnd(string option, int code)
     {
         ToolConfiguration configuration = new() { OutputStream = Stream.Null, Error = TextWriter.Null };

@@ -51,6 +51,8 @@ public sealed class UsageTests
     [InlineData("groups reset-offsets --topic t --to-earliest", "'kraftsharp groups reset-offsets GROUP TOPIC'")]
     [InlineData("topics create orders --replicas 3", "--replication-factor")]
     [InlineData("topics create orders 3", "--partitions 3")]
+    [InlineData("topics create 3 orders", "'3' would be a topic")]
+    [InlineData("topics create orders partitions=3", "'partitions=3' would be a topic")]
     [InlineData("topics list --brokers=b:1", "--bootstrap-server")]
     [InlineData("consumer-groups --list", "'kraftsharp groups'")]
     [InlineData("backup restore", "'kraftsharp restore'")]

@@ -6,6 +6,7 @@ using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Client.Consumer;
 using KRaftSharp.Client.Metadata;
+using KRaftSharp.Protocol;
 
 namespace KRaftSharp.Cli.Records.Consume;
 
@@ -99,6 +100,7 @@ internal sealed class ConsumeCommand
         await using RecordPrinter printer =
             _print.PrinterFor(context, await _schemas.DecoderAsync(context, schemas, _print));
         long maxRecords = context.Value(_maxMessages) ?? long.MaxValue;
+        bool hasEnd = context.Value(_untilEnd) || context.IsGiven(_maxMessages);
         try
         {
             if (context.Value(_shareGroup) is { } shareGroup)
@@ -111,7 +113,7 @@ internal sealed class ConsumeCommand
                 await ReadAsync(context, maxRecords, printer, cancellation);
             }
         }
-        catch (OperationCanceledException) when (cancellation.IsCancellationRequested && !context.Value(_untilEnd))
+        catch (OperationCanceledException) when (cancellation.IsCancellationRequested && !hasEnd)
         {
             // Ctrl+C is the normal way to stop a read without an end. With one, the output is incomplete.
         }
@@ -190,7 +192,7 @@ internal sealed class ConsumeCommand
         List<TopicPartition> partitions = [];
         foreach (string topic in context.Required(_topics).Distinct())
         {
-            partitions.AddRange(await PartitionsAsync(consumer, topic, context, cancellation));
+            partitions.AddRange(PartitionsOf(context, await FindAsync(consumer, admin, topic, cancellation)));
         }
 
         Dictionary<TopicPartition, long> ends = [];
@@ -255,10 +257,21 @@ internal sealed class ConsumeCommand
         }
     }
 
-    private async Task<List<TopicPartition>> PartitionsAsync(
-        KafkaConsumer consumer, string name, ToolContext context, CancellationToken cancellation)
+    private static async Task<TopicView> FindAsync(
+        KafkaConsumer consumer, KafkaAdmin admin, string name, CancellationToken cancellation)
     {
-        TopicView topic = await consumer.TopicAsync(name, cancellation);
+        try
+        {
+            return await consumer.TopicAsync(name, cancellation);
+        }
+        catch (KafkaException error) when (error.Code == ErrorCode.UnknownTopicOrPartition)
+        {
+            throw await TopicLookup.UnknownAsync(admin, name, cancellation);
+        }
+    }
+
+    private List<TopicPartition> PartitionsOf(ToolContext context, TopicView topic)
+    {
         int[] wanted = context.Value(_partitions) is { Length: > 0 } given
             ? given
             : [.. Enumerable.Range(0, topic.Partitions.Count)];

@@ -47,8 +47,10 @@ internal static class OutputReader
             if (still.Elapsed > patience)
             {
                 throw new ToolException(
-                    $"the reader of the output has stopped reading, so {AreRepeated}",
-                    "read the output while the command runs, or raise max.poll.interval.ms in --command-config");
+                    "the reader of the output has stopped reading, or another program fills its pipe, so "
+                    + AreRepeated,
+                    "read the output while the command runs, give the command a pipe of its own, or raise "
+                    + "max.poll.interval.ms in --command-config");
             }
 
             await keepRecords();

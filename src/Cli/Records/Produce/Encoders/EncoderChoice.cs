@@ -87,6 +87,7 @@ internal sealed class EncoderChoice(
         if (_chosen.ValueFormat is null)
         {
             await forms.RequireNewestAsync(isKey: false, "add --value-format schema or --value-format string");
+            await forms.RequireSubjectAsync(isKey: false, "send the rows as plain JSON with --value-format string");
         }
 
         TopicForm form = await forms.FindAsync(isKey: false);

@@ -1,3 +1,4 @@
+using System.Text;
 using System.Text.RegularExpressions;
 using KRaftSharp.Cli.Input;
 using KRaftSharp.Cli.Records.Produce.Options;
@@ -42,6 +43,12 @@ internal sealed partial record CsvHeader(char Delimiter, string[] Cells, long Li
             if (row.AsSpan().Trim(Delimiters + "\" ").IsEmpty || PowerShellType().IsMatch(row))
             {
                 continue;
+            }
+
+            if (layout.Columns is null && RecordInput.BeginsObject(Encoding.UTF8.GetBytes(row)))
+            {
+                throw new FormatException("the input begins with a JSON object, not with the names of columns; leave "
+                    + "out --format csv to send JSON lines, or give the names with --columns");
             }
 
             CsvHeader header = Split(row, delimiters, text.Line, key);

@@ -52,6 +52,11 @@ internal sealed class CsvText : IDisposable
         {
             _linesRead++;
             row = row is null ? line : $"{row}\n{line}";
+            if (row.StartsWith("\x1F" + Invalid, StringComparison.Ordinal))
+            {
+                throw LineDoubts.Gzip();
+            }
+
             if (row.Contains('\0') || row.StartsWith("PK\x03\x04", StringComparison.Ordinal)
                 || row.StartsWith(Invalid + Invalid + "\x11", StringComparison.Ordinal))
             {

@@ -13,6 +13,19 @@ internal sealed class KeyFieldParser(string path, bool needsKey) : RecordParser
 {
     private readonly string[] _names = (path.StartsWith("$.", StringComparison.Ordinal) ? path[2..] : path).Split('.');
 
+    /// <summary>True if a line is a JSON object that has a key at this path.</summary>
+    public static bool HasField(ReadOnlyMemory<byte> line, string path)
+    {
+        try
+        {
+            return new KeyFieldParser(path, needsKey: false).TextOfField(line) is not null;
+        }
+        catch (FormatException)
+        {
+            return false;
+        }
+    }
+
     public override ProducerRecord Parse(ReadOnlyMemory<byte> line, ProducerRecord template)
     {
         byte[]? text = TextOfField(line);

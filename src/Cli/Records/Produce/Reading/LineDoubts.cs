@@ -20,14 +20,16 @@ internal sealed class LineDoubts(ReadingPass pass)
 
     public static bool IsNamedJson(ProduceRequest request) => request.Extension is ".jsonl" or ".ndjson";
 
+    public static ToolException Gzip() =>
+        new("the input is packed with gzip", "pass it through gunzip, or give --file a name that ends in .gz");
+
     /// <summary>Refuses the first bytes of gzip, and of the formats of Excel and LibreOffice: a ZIP file or a compound
     /// file.</summary>
     public static void RefusePacked(ReadOnlySpan<byte> start)
     {
         if (start is [0x1F, 0x8B, ..])
         {
-            throw new ToolException(
-                "the input is packed with gzip", "pass it through gunzip, or give --file a name that ends in .gz");
+            throw Gzip();
         }
 
         if (start is [(byte)'P', (byte)'K', 3, 4, ..] or [0xD0, 0xCF, 0x11, 0xE0, ..])

@@ -136,6 +136,14 @@ internal sealed class LineRecords(LineReader lines, RecordParser parser, Reading
             throw doubt;
         }
 
+        if (pass.Request is { Key: { } key, Schema.KeyFormat: null } && KeyFieldParser.HasField(_line, key)
+            && await TryPeekAsync(cancellation) && KeyFieldParser.HasField(_ahead.GetValueOrDefault(), key))
+        {
+            throw new ToolException(
+                $"the lines have a field '{key}', but --key would give all records that word as their key",
+                $"--key-field {key} takes each key from its line, and --key-format string keeps the one key");
+        }
+
         if (_doubts is not null && _doubts.MayBeHeader(_line.Span))
         {
             ReadOnlyMemory<byte>? second = await TryPeekAsync(cancellation) ? _ahead : null;

@@ -32,6 +32,8 @@ internal abstract class RecordParser
     /// <param name="needsKey">False to send a line without the separator as a record without a key.</param>
     private sealed class LineParser(byte[]? separator, bool needsKey) : RecordParser
     {
+        private const string SplitsThere = "--format string splits the line there";
+
         public override ReadOnlySpan<byte> ValueOf(ReadOnlySpan<byte> line) =>
             separator is not null && line.IndexOf(separator) is >= 0 and int at
                 ? line[(at + separator.Length)..]
@@ -40,14 +42,30 @@ internal abstract class RecordParser
         public override bool Skips(ReadOnlySpan<byte> blankLine) =>
             separator is not null && needsKey && blankLine.IndexOf(separator) < 0;
 
-        public override ToolException? Doubt(ReadOnlySpan<byte> line) =>
-            separator is not null && line.IndexOf(separator) is > 0 and int at && at < LengthOfJson(line)
-                ? new(
-                    $"the key separator '{Encoding.UTF8.GetString(separator)}' is inside the JSON that begins the "
-                    + $"line, so the key would be '{TextFile.Excerpt(Encoding.UTF8.GetString(line[..at]))}'",
+        public override ToolException? Doubt(ReadOnlySpan<byte> line)
+        {
+            if (separator is null || line.IndexOf(separator) is not (>= 0 and int at))
+            {
+                return null;
+            }
+
+            string text = Encoding.UTF8.GetString(separator);
+            string key = $"so the key would be '{TextFile.Excerpt(Encoding.UTF8.GetString(line[..at]))}'";
+            if (at > 0 && at < LengthOfJson(line))
+            {
+                return new(
+                    $"the key separator '{text}' is inside the JSON that begins the line, {key}",
                     "choose another separator, such as | or \\t, or take the key from the JSON with --key-field; "
-                    + "--format string splits the line there")
+                    + SplitsThere);
+            }
+
+            // In kcat and rpk, -k gives the key itself.
+            return char.IsLetterOrDigit(text[0]) && line[..at] is [] or [.., (byte)' ']
+                ? new(
+                    $"the key separator '{text}' is a word of the line, {key}",
+                    $"give all lines one key with --key, which has no short form; {SplitsThere}")
                 : null;
+        }
 
         public override ProducerRecord Parse(ReadOnlyMemory<byte> line, ProducerRecord template)
         {

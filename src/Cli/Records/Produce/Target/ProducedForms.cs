@@ -57,6 +57,24 @@ internal sealed class ProducedForms(
         return subject;
     }
 
+    /// <summary>If nothing shows the topic's form yet, waits for a subject that an outage has hidden.</summary>
+    /// <exception cref="ToolException">The outage lasts.</exception>
+    public async Task RequireSubjectAsync(bool isKey, string remedy)
+    {
+        if ((await FindAsync(isKey)).Form is not null)
+        {
+            return;
+        }
+
+        Dictionary<string, string?> configs = _remote is null ? [] : await _remote.Configs;
+        var rule = LocalRegistry.RuleOf(request.Topic, isKey, configs!);
+        _subjects[isKey] = await schemas.CompleteAsync(await SubjectAsync(isKey), rule)
+            ?? throw new ToolException(
+                $"the schema registry gave no answer, so it is unknown whether the {(isKey ? "keys" : "values")} of "
+                + $"topic '{request.Topic}' need a schema",
+                $"--registry gives its address, and --timeout-ms waits longer. To write without this check, {remedy}");
+    }
+
     /// <summary>True if one of the topic's newest values is not empty.</summary>
     public async Task<bool> HasValuesAsync() => (await NewestAsync()).FormsOf(isKey: false).Count > 0;
 
@@ -173,7 +191,7 @@ internal sealed class ProducedForms(
         }
 
         await _warnings;
-        if (written is PartForm.Text or PartForm.Binary && (await FindAsync(isKey)).Form is null)
+        if (written is PartForm.Text or PartForm.Binary)
         {
             await RequireSubjectAsync(isKey, remedy);
         }
@@ -191,17 +209,6 @@ internal sealed class ProducedForms(
         }
 
         await WarnAsync(_warnings, isKey, written);
-    }
-
-    private async Task RequireSubjectAsync(bool isKey, string remedy)
-    {
-        Dictionary<string, string?> configs = _remote is null ? [] : await _remote.Configs;
-        var rule = LocalRegistry.RuleOf(request.Topic, isKey, configs!);
-        _subjects[isKey] = await schemas.CompleteAsync(await SubjectAsync(isKey), rule)
-            ?? throw new ToolException(
-                $"the schema registry gave no answer, so it is unknown whether the {(isKey ? "keys" : "values")} of "
-                + $"topic '{request.Topic}' need a schema",
-                $"--registry gives its address, and --timeout-ms waits longer. To write without this check, {remedy}");
     }
 
     private async Task<string> RemedyAsync(TopicForm form, bool isKey)

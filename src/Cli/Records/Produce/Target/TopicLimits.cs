@@ -52,7 +52,9 @@ internal sealed class TopicLimits(IReadOnlyDictionary<string, string?> configs, 
         if (IsCompacted && record.Key is null)
         {
             throw new KafkaException(
-                ErrorCode.InvalidRecord, $"the record has no key, which the compacted topic '{record.Topic}' needs");
+                ErrorCode.InvalidRecord,
+                $"the record has no key, which the compacted topic '{record.Topic}' needs; give it one with --key, "
+                + "--key-separator, --key-field or --key-column");
         }
 
         if (EnforcesValues && record.Value is { IsEmpty: true }

@@ -9,6 +9,11 @@ namespace KRaftSharp.Tests.Integration.Records;
 /// <summary>One node with an admin endpoint and a schema registry, and both front ends for it.</summary>
 public sealed class RecordsNode : IAsyncLifetime
 {
+    // The id of any other schema depends on the order of the tests. It can be a newline, a space or no ASCII at all.
+    // These two have the ids 1 and 2, so a test can write those as text.
+    public const string FirstAvro = "{'type':'record','name':'V','fields':[{'name':'id','type':'int'}]}";
+    public const string FirstProto = "syntax = 'proto3'; message A { int32 id = 1; } message B { int32 id = 1; }";
+
     private readonly HttpClient _http = new();
     private TestServer? _server;
     private string _cluster = "";
@@ -29,6 +34,8 @@ public sealed class RecordsNode : IAsyncLifetime
             ("transaction.state.log.replication.factor", "1"), ("transaction.state.log.min.isr", "1"));
         _http.BaseAddress = _server.AdminAddress;
         Registry = new(registry);
+        await RegisterAsync("first-avro", SchemaType.Avro, FirstAvro);
+        await RegisterAsync("first-proto", SchemaType.Protobuf, FirstProto);
         JsonNode clusters = JsonNode.Parse(await _http.GetStringAsync("/v3/clusters"))!;
         _cluster = $"/v3/clusters/{clusters["data"]![0]!["cluster_id"]}";
     }

@@ -10,7 +10,7 @@ namespace KRaftSharp.Tests.Integration.Records;
 [Collection(nameof(RecordsGroup))]
 public sealed class WrittenFormTests(RecordsNode node)
 {
-    private const string Avro = "{'type':'record','name':'V','fields':[{'name':'id','type':'int'}]}";
+    private const string Avro = RecordsNode.FirstAvro;
     private const string Patient = " -q --timeout-ms 30s";
     private const string One = """{"id":1}""";
 
@@ -109,7 +109,7 @@ public sealed class WrittenFormTests(RecordsNode node)
     [Fact]
     public async Task Protobuf_WithSeveralMessagesAndNoChoice_IsRefused()
     {
-        const string Proto = "syntax = 'proto3'; message A { int32 id = 1; } message B { int32 id = 1; }";
+        const string Proto = RecordsNode.FirstProto;
         byte id = (byte)(await node.RegisterAsync("either-value", SchemaType.Protobuf, Proto)).Id;
         await node.RegisterAsync("either-key", SchemaType.Protobuf, Proto);
         await node.DoAsync("topics create either -c confluent.key.schema.validation=true "

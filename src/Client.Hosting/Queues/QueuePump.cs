@@ -66,7 +66,7 @@ internal sealed class QueuePump : IAsyncDisposable
         {
             int slots = _slots.ForNewJobs;
             bool isFull = _failed.Count >= MaxFailedJobs || _failedBytes >= MaxFailedBytes;
-            bool isBlocked = _late.Any || State.Solo.IsClosed || _services.Setup.IsRefused;
+            bool isBlocked = _late.Any || State.Solo.IsClosed || _services.Setup.MustWait;
             if (slots <= 0 || isFull || _failure is not null || isBlocked)
             {
                 return 0;
@@ -107,8 +107,6 @@ internal sealed class QueuePump : IAsyncDisposable
             _poll = (limit, interruption);
         }
 
-        // A new group that begins at the end would otherwise skip the jobs that are sent until the worker has its ACLs.
-        _consumer.SetsStartWithoutRoom = _services.Setup.IsRefused;
         try
         {
             acquired = await _consumer.AcquireAsync(limit, StepTime, interruption.Token);

@@ -17,6 +17,7 @@ internal sealed class QueueSetup(
     private readonly TaskCompletionSource _ready = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private bool _mayReadSettings = true;
     private volatile bool _isRefused;
+    private volatile bool _hasStart;
     private volatile string? _refusingTopic;
     private volatile string? _topicProblem;
     private volatile string? _partitionProblem;
@@ -43,7 +44,9 @@ internal sealed class QueueSetup(
     /// <summary>True if a check has found that the worker can use none of the retry topics of a source. It must then
     /// acquire no job. It could keep a failed one only until its stop, and the broker drops a job after a few of those.
     /// </summary>
-    public bool IsRefused => _isRefused;
+    /// <remarks>A new group must fetch all the same. The broker chooses its start at the first fetch, and a group that
+    /// begins at the end would skip all jobs that are sent until then.</remarks>
+    public bool MustWait => _isRefused && _hasStart;
 
     /// <summary>Waits until the worker has a topic to which it can copy a job, and returns it. A job from a retry topic
     /// gets the topic that it needs at once, and its copy waits until that works.</summary>
@@ -97,6 +100,7 @@ internal sealed class QueueSetup(
                 }
             }
 
+            _hasStart = _hasStart || (_isRefused && !await IsNewGroupAsync(stopping));
             _checked.TrySetResult();
             await Task.Delay(_usable is null ? Backoff : options.CheckPeriod, stopping);
         }

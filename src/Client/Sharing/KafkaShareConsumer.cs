@@ -111,10 +111,6 @@ public sealed class KafkaShareConsumer : IAsyncDisposable, IDisposable
     /// commit accepts this record, but the next poll releases it, because its work may be incomplete.</summary>
     internal ConsumerRecord? Interrupted { get; set; }
 
-    /// <summary>True if a call without room for a record still makes the brokers choose a new group's start offsets.
-    /// </summary>
-    internal bool SetsStartWithoutRoom { get; set; }
-
     /// <summary>Creates a share consumer. It connects on first use.</summary>
     /// <exception cref="ArgumentException">The options are invalid.</exception>
     public static KafkaShareConsumer Create(ShareConsumerOptions options) =>
@@ -443,7 +439,6 @@ public sealed class KafkaShareConsumer : IAsyncDisposable, IDisposable
             ShareDemand demand = reader switch
             {
                 _ when records.Count > 0 || reader == Reader.Remaining => default,
-                _ when room <= 0 && SetsStartWithoutRoom => ShareDemand.OnlyStart,
                 Reader.Stream => _pace.NextDemand(),
                 Reader.Poll when _options.AcquireMode == ShareAcquireMode.BatchOptimized => ShareDemand.WholeBatches,
                 _ => new(room, IsStrict: true),

@@ -83,8 +83,7 @@ internal sealed class ShareExchange
     /// <param name="nextMs">Lowered to the time at which the next call is needed.</param>
     public void Start(long nowMs, ShareDemand demand, bool mayLinger, ref long nextMs)
     {
-        Dictionary<int, HashSet<SharedPartition>> wanted =
-            demand.Records > 0 || demand.SetsStart ? Wanted(nowMs, ref nextMs) : [];
+        Dictionary<int, HashSet<SharedPartition>> wanted = demand.Records > 0 ? Wanted(nowMs, ref nextMs) : [];
         List<ShareNode> leaders = [.. wanted.Keys.Select(NodeOf)];
         foreach (ShareNode node in _nodes.Values.Where(node => !node.IsBusy).OrderBy(node => node.Turn))
         {

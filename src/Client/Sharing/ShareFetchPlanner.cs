@@ -13,9 +13,6 @@ internal sealed class ShareFetchPlanner(ShareConsumerOptions options, HeldRecord
     // acknowledgement or a renewal cannot overtake a fetch that waits at the same broker.
     private const int WaitWhileHoldingMs = 50;
 
-    // A fetch without records is repeated, because the assignment can grow, and a broker can fail to store the start.
-    private const int EmptyFetchIntervalMs = 1000;
-
     private readonly int _maxWaitMs = (int)options.FetchMaxWait.TotalMilliseconds;
 
     /// <summary>Returns the fetch to send to a broker now, or null for none.</summary>
@@ -26,18 +23,6 @@ internal sealed class ShareFetchPlanner(ShareConsumerOptions options, HeldRecord
         if (demand == ShareDemand.WholeBatches)
         {
             return new(options.MaxPollRecords, _maxWaitMs, Reserved: 0, ShareAcquireMode.BatchOptimized);
-        }
-
-        if (demand.SetsStart)
-        {
-            long dueMs = node.FetchedAtMs + EmptyFetchIntervalMs;
-            if (nowMs >= dueMs)
-            {
-                return new(MaxRecords: 0, MaxWaitMs: 0, Reserved: 0);
-            }
-
-            nextMs = Math.Min(nextMs, dueMs);
-            return null;
         }
 
         // Leave out the brokers that are overdue or in a backoff, so that the records requested from them can be

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using KRaftSharp.Client;
 using KRaftSharp.Client.Admin;
 using KRaftSharp.Client.Consumer;
 using KRaftSharp.Client.Hosting;
@@ -97,7 +98,9 @@ public sealed class QueueRightsTests : IAsyncLifetime
     [Fact]
     public async Task Worker_HasNoAcls_LeavesItsJobWithTheBrokerUntilItGetsThem()
     {
+        await using KafkaAdmin admin = _cluster.CreateAdmin();
         await _cluster.ProduceAsync("t", "", "DeadLetter");
+        await admin.ShareGroups.AlterOffsetsAsync("g", new Dictionary<TopicPartition, long> { [new("t", 0)] = 0 });
         await _host.StartAsync();
         await WorkerHost.UntilHealthAsync(_host, HealthStatus.Degraded, "cannot use its retry topics");
 

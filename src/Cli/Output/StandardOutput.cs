@@ -7,7 +7,8 @@ namespace KRaftSharp.Cli.Output;
 internal static partial class StandardOutput
 {
     private const short PollOut = 0x4;
-    private const short PollErrorOrHangUp = 0x8 | 0x10;
+    private const short PollError = 0x8;
+    private const short PollHangUp = 0x10;
     private const nuint BytesToRead = 0x541B; // FIONREAD
     private const nuint BytesToSend = 0x5411; // SIOCOUTQ, which fails for a file
     private const int PipeSize = 1032; // F_GETPIPE_SZ, which fails for all but a pipe, with or without a name
@@ -21,15 +22,24 @@ internal static partial class StandardOutput
 
     /// <summary>Returns the bytes in the pipe that its reader has not taken. Only Linux tells them to the writer.
     /// </summary>
-    public static int CountUnread() =>
-        OperatingSystem.IsLinux() && Control(1, UnreadBytes, out int count) == 0 ? count : 0;
+    public static int CountUnread()
+    {
+        if (!OperatingSystem.IsLinux() || Control(1, UnreadBytes, out int count) != 0)
+        {
+            return 0;
+        }
 
-    public static bool IsClosed()
+        // A socket drops the bytes that its reader has left behind, and reports an error instead.
+        return UnreadBytes == BytesToSend && HasEvent(PollError) ? Math.Max(count, 1) : count;
+    }
+
+    public static bool IsClosed() =>
+        OperatingSystem.IsWindows() ? WindowsConsole.IsOutputClosed() : HasEvent(PollError | PollHangUp);
+
+    private static bool HasEvent(short events)
     {
         PollEntry entry = new() { Descriptor = 1, Events = PollOut, Returned = 0 };
-        return OperatingSystem.IsWindows()
-            ? WindowsConsole.IsOutputClosed()
-            : Poll(ref entry, 1, 0) > 0 && (entry.Returned & PollErrorOrHangUp) != 0;
+        return Poll(ref entry, 1, 0) > 0 && (entry.Returned & events) != 0;
     }
 
     [LibraryImport("libc", EntryPoint = "poll")]

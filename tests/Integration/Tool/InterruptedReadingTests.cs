@@ -57,8 +57,10 @@ public sealed class InterruptedReadingTests : IAsyncLifetime
         await Wait.UntilAsync(async () => await LastCommitAfterHangUpAsync(script) == 0);
     }
 
-    [Fact]
-    public async Task Consume_ReaderOfASocketEndsWithoutReading_ReturnsToTheRecord()
+    [Theory]
+    [InlineData("-e")]
+    [InlineData("-n1")]
+    public async Task Consume_ReaderOfASocketEndsWithoutReading_ReturnsToTheRecord(string end)
     {
         Require.Linux("the count of the bytes in a socket");
         UnixDomainSocketEndPoint path = new($"\0{Guid.NewGuid()}");
@@ -68,7 +70,7 @@ public sealed class InterruptedReadingTests : IAsyncLifetime
         listener.Listen();
         writer.Connect(path);
         using Socket reader = listener.Accept();
-        string[] arguments = [typeof(Cli.Tool).Assembly.Location, .. Consume, "-e", "-b", _cluster.BootstrapServers];
+        string[] arguments = [typeof(Cli.Tool).Assembly.Location, .. Consume, end, "-b", _cluster.BootstrapServers];
         using SafeFileHandle output = new(writer.Handle, ownsHandle: false);
         using Process tool = Process.Start(
             new ProcessStartInfo("dotnet", arguments) { StandardOutputHandle = output, RedirectStandardError = true })!;

@@ -100,7 +100,7 @@ internal sealed class QueueSetup(
                 }
             }
 
-            _hasStart = _hasStart || (_isRefused && !await IsNewGroupAsync(stopping));
+            _hasStart = _hasStart || (_isRefused && options.Topics.Intersect(await StartedAsync(stopping)).Any());
             _checked.TrySetResult();
             await Task.Delay(_usable is null ? Backoff : options.CheckPeriod, stopping);
         }
@@ -210,23 +210,23 @@ internal sealed class QueueSetup(
             QueueLogMessages.SettingsUnknown(state.Logger, _group, error.Message);
         }
 
-        if (Group.StartsAtEnd && !before.StartsAtEnd && await IsNewGroupAsync(cancellation))
+        if (Group.StartsAtEnd && !before.StartsAtEnd && options.Topics.Except(await StartedAsync(cancellation)).Any())
         {
             QueueLogMessages.StartsAtEnd(state.Logger, _group);
         }
     }
 
-    private async Task<bool> IsNewGroupAsync(CancellationToken cancellation)
+    /// <summary>Returns the topics for which the group has a start offset.</summary>
+    private async Task<IEnumerable<string>> StartedAsync(CancellationToken cancellation)
     {
         try
         {
             var offsets = await admin.ShareGroups.ListOffsetsAsync(_group, cancellation: cancellation);
-            return options.Topics.Except(offsets.Where(it => !it.Value.IsOk || it.Value.Value.StartOffset >= 0)
-                .Select(it => it.Key.Topic)).Any();
+            return offsets.Where(it => !it.Value.IsOk || it.Value.Value.StartOffset >= 0).Select(it => it.Key.Topic);
         }
         catch (KafkaException)
         {
-            return true; // a group that does not exist is new, and so, probably, is one whose coordinator is not ready
+            return []; // a group that does not exist is new, and so, probably, is one whose coordinator is not ready
         }
     }
 }

@@ -30,6 +30,7 @@ public sealed class QueueRightsTests : IAsyncLifetime
 
     private readonly ConcurrentQueue<string> _calls = [];
     private KafkaTestCluster _cluster = null!;
+    private Dictionary<string, string> _login = null!;
     private IHost _host = null!;
 
     public async ValueTask InitializeAsync()
@@ -48,23 +49,11 @@ public sealed class QueueRightsTests : IAsyncLifetime
         await using KafkaAdmin admin = _cluster.CreateAdmin();
         await admin.Configs.AlterAsync(
             ConfigResource.Group("g"), [ConfigChange.Set("share.auto.offset.reset", "earliest")]);
-        Dictionary<string, string> login =
-            _cluster.Security.ClientProperties(await _cluster.Security.CreateUserAsync("service"));
+        _login = _cluster.Security.ClientProperties(await _cluster.Security.CreateUserAsync("service"));
         await _cluster.Security.CreateAclsAsync(
             new(AclResourceType.Topic, "t", User, AclOperation.Read),
             new(AclResourceType.Group, "g", User, AclOperation.Read));
-        ShareConsumerOptions member = ShareConsumerOptions.FromProperties(login.Append(new("group.id", "g")));
-        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
-        builder.Services.AddSingleton(_calls).AddKafkaAdmin(_ => AdminOptions.FromProperties(login))
-            .AddKafkaQueueWorker<Failing>(new QueueWorkerOptions
-            {
-                ShareConsumer = member,
-                Topics = ["t"],
-                RetryDelays = [TimeSpan.Zero],
-                OutageGracePeriod = TimeSpan.FromSeconds(1),
-            })
-            .AddHealthChecks().AddKafka(timeout: Wait.Timeout);
-        _host = builder.Build();
+        _host = NewHost("t");
     }
 
     public async ValueTask DisposeAsync()
@@ -96,20 +85,20 @@ public sealed class QueueRightsTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Worker_HasNoAclsAndASecondTopicWithoutOffsets_TakesNoJob()
+    {
+        await _cluster.CreateTopicAsync("u");
+        await _cluster.Security.CreateAclsAsync(new AclBinding(AclResourceType.Topic, "u", User, AclOperation.Read));
+        _host.Dispose();
+        _host = NewHost("t", "u");
+
+        await StartWithoutAJobAsync();
+    }
+
+    [Fact]
     public async Task Worker_HasNoAcls_LeavesItsJobWithTheBrokerUntilItGetsThem()
     {
-        await using KafkaAdmin admin = _cluster.CreateAdmin();
-        await _cluster.ProduceAsync("t", "", "DeadLetter");
-        await admin.ShareGroups.AlterOffsetsAsync("g", new Dictionary<TopicPartition, long> { [new("t", 0)] = 0 });
-        await _host.StartAsync();
-        await WorkerHost.UntilHealthAsync(_host, HealthStatus.Degraded, "cannot use its retry topics");
-
-        // A worker that wants a job fetches it long before this many heartbeats.
-        const int Heartbeats = 40;
-        using IDisposable counted =
-            _cluster.Faults.Delay(ApiKey.ShareGroupHeartbeat, TimeSpan.FromMilliseconds(1), Heartbeats);
-        await Wait.UntilAsync(() => _cluster.Faults.InjectedCount >= Heartbeats);
-        Assert.Empty(_calls);
+        await StartWithoutAJobAsync();
 
         await _cluster.Security.CreateAclsAsync(RetryAcls);
 
@@ -137,6 +126,39 @@ public sealed class QueueRightsTests : IAsyncLifetime
 
         await _cluster.Group("g").CaughtUpAsync();
         Assert.Equal(["Skip#1"], _calls);
+    }
+
+    /// <summary>Starts the worker of a group that has read t before, and asserts that it leaves a job there.</summary>
+    private async Task StartWithoutAJobAsync()
+    {
+        await using KafkaAdmin admin = _cluster.CreateAdmin();
+        await _cluster.ProduceAsync("t", "", "DeadLetter");
+        await admin.ShareGroups.AlterOffsetsAsync("g", new Dictionary<TopicPartition, long> { [new("t", 0)] = 0 });
+        await _host.StartAsync();
+        await WorkerHost.UntilHealthAsync(_host, HealthStatus.Degraded, "cannot use its retry topics");
+
+        // A worker that wants a job fetches it long before this many heartbeats.
+        const int Heartbeats = 40;
+        using IDisposable counted =
+            _cluster.Faults.Delay(ApiKey.ShareGroupHeartbeat, TimeSpan.FromMilliseconds(1), Heartbeats);
+        await Wait.UntilAsync(() => _cluster.Faults.InjectedCount >= Heartbeats);
+        Assert.Empty(_calls);
+    }
+
+    private IHost NewHost(params string[] topics)
+    {
+        ShareConsumerOptions member = ShareConsumerOptions.FromProperties(_login.Append(new("group.id", "g")));
+        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
+        builder.Services.AddSingleton(_calls).AddKafkaAdmin(_ => AdminOptions.FromProperties(_login))
+            .AddKafkaQueueWorker<Failing>(new QueueWorkerOptions
+            {
+                ShareConsumer = member,
+                Topics = topics,
+                RetryDelays = [TimeSpan.Zero],
+                OutageGracePeriod = TimeSpan.FromSeconds(1),
+            })
+            .AddHealthChecks().AddKafka(timeout: Wait.Timeout);
+        return builder.Build();
     }
 
     private sealed class Failing(ConcurrentQueue<string> calls) : IKafkaHandler<string, string>

@@ -124,10 +124,14 @@ public sealed class NextStartTests
         await cluster.SucceedAsync(Check);
         node.Edit($"listener.name.{listener.ToLowerInvariant()}.plain.sasl.jaas.config={PlainLogin("new")}");
 
-        foreach (FileNode peer in cluster.Nodes[..2])
+        // The broker that has registered first is asked first, and that can be either.
+        List<FileNode> denying = [.. cluster.Nodes[..2]];
+        while (denying.Count > 0)
         {
             ToolRun refused = await cluster.RunAsync(Check);
-            Assert.Contains($"node {peer.Id} denies CLUSTER_ACTION to User:new at listener {listener}", refused.Error);
+            Assert.Contains($"denies CLUSTER_ACTION to User:new at listener {listener}", refused.Error);
+            FileNode peer = Assert.Single(denying, one => refused.Error.Contains($"node {one.Id} denies"));
+            denying.Remove(peer);
             Assert.Contains("restart all nodes with their previous certificate or user", refused.Error);
             Assert.Equal(1, refused.Code);
             await peer.KillAsync();

@@ -129,7 +129,6 @@ internal sealed class SpeedReport(ILookup<string, string> options)
     private async Task WriteAsync(Dictionary<string, Figures> tables)
     {
         const string Page = "docs/reference/benchmarks.md";
-        tables.Remove("against"); // the manual shows no other checkout
         await ReplaceAsync(Page, [.. tables.Select(one => (one.Key, $"{one.Value}"))]);
         if (tables.Keys.Any(name => name is not ("large" or "cloud" or "native")))
         {

@@ -36,8 +36,7 @@ if [ ${#parts[@]} = 0 ]; then
   [ "$EUID" != 0 ] || parts+=(cloud)
   [[ $given != *--native* ]] || parts+=(native)
 fi
-[[ -z $against || $given != *--write* || ! ${parts[*]} =~ wide|ordinary|deletion|cloud ]] ||
-  fail "the manual shows no other checkout, so --write takes --against only for the parts traffic and writes"
+[[ -z $against || $given != *--write* ]] || fail "the manual shows no other checkout, so --write does not take --against"
 [[ ${parts[*]} != *native* || $given == *--native* ]] || fail "the part native needs --native"
 [[ ${parts[*]} != *cloud* || $EUID = 0 ]] || fail "the part cloud needs root"
 for part in "${parts[@]}"; do options+=(--part "$part"); done

@@ -8,10 +8,11 @@ namespace KRaftSharp.Broker.Replication.Fetching;
 /// has the first records of 3,000 partitions, their flushes take seconds, and every other topic of that leader would
 /// stand still. So the wait ends soon after the first flush has. The partitions that are still flushing are left out
 /// of the next requests, and each returns when it is done.</remarks>
-/// <param name="ended">Called once for each <see cref="Begin"/>, with the milliseconds since then.</param>
+/// <param name="ended">Called once for each <see cref="Begin"/>, with the milliseconds since then and the number
+/// of its logs.</param>
 /// <param name="flushed">Called at the end of each flush, with false if it has failed.</param>
 internal sealed class FlushWait(
-    Strand strand, TimeProvider time, Action<long> ended, Action<FetchedPartition, bool> flushed)
+    Strand strand, TimeProvider time, Action<long, int> ended, Action<FetchedPartition, bool> flushed)
 {
     private const int LeastPatienceMs = 20;
 
@@ -63,13 +64,15 @@ internal sealed class FlushWait(
             _round = null;
             round.Patience?.Dispose();
             _lateCount += round.Pending;
-            ended(time.MonotonicMs() - round.StartMs);
+            ended(time.MonotonicMs() - round.StartMs, round.Count);
         }
     }
 
     private sealed class Round(int count, long startMs)
     {
         public long StartMs => startMs;
+
+        public int Count { get; } = count;
 
         public int Pending { get; set; } = count;
 

@@ -15,6 +15,13 @@ internal sealed class LeaderLoad(Action changed)
     /// <summary>Below it, a flush costs less time than the additional requests of more fetchers.</summary>
     public const int SlowFlushMs = 3;
 
+    /// <summary>A disk is slow only after more slow flushes in a row than this. A fast disk has slow ones too while the
+    /// cores are busy, and more fetchers would then only take more of their time.</summary>
+    public const int SlowInARow = 32;
+
+    /// <summary>From this number on, the logs of a response share a flush, which more fetchers would split.</summary>
+    public const int ManyLogs = 8;
+
     // The work of a fetcher is counted in bytes. One append costs about as much as copying this number of bytes.
     private const long AppendCost = 16 * 1024;
 
@@ -26,6 +33,7 @@ internal sealed class LeaderLoad(Action changed)
     private readonly Lock _lock = new();
     private readonly LoadLevel _bytes = new(500 * AppendCost);
     private readonly LoadLevel _flushMs = new(500);
+    private long _slowFlushes;
 
     public int Choose(FetcherCount count) =>
         Math.Max(_bytes.IsHigh ? count.Busy : count.Quiet, _flushMs.IsHigh ? count.Flushing : count.Quiet);
@@ -53,11 +61,12 @@ internal sealed class LeaderLoad(Action changed)
     }
 
     /// <summary>Counts the time for which a fetcher has waited for the flushes of one response.</summary>
-    public void RecordFlush(long waitedMs)
+    public void RecordFlush(long waitedMs, int logs)
     {
         lock (_lock)
         {
-            _flushMs.Add(waitedMs >= SlowFlushMs ? waitedMs : 0);
+            _slowFlushes = waitedMs >= SlowFlushMs ? _slowFlushes + 1 : 0;
+            _flushMs.Add(_slowFlushes > SlowInARow && logs < ManyLogs ? waitedMs : 0);
         }
     }
 }

@@ -266,9 +266,9 @@ internal sealed class ReplicaFetcher : IDisposable
         Pump();
     }
 
-    private void OnFlushesEnded(long waitedMs)
+    private void OnFlushesEnded(long waitedMs, int logs)
     {
-        _load.RecordFlush(waitedMs);
+        _load.RecordFlush(waitedMs, logs);
         _window.OnStored(_services.Time.MonotonicMs());
         ContinueFetching(isImmediate: true);
     }

@@ -78,7 +78,7 @@ public sealed class FetchPaceTests
         for (; _nowMs <= 2000; _nowMs += flushMs + pauseMs)
         {
             load.Record(new ResponseSize(1, 100, 100, 100), isInSync: true, _nowMs);
-            load.RecordFlush(flushMs);
+            load.RecordFlush(flushMs, logs: 1);
         }
 
         Assert.Equal(expected, load.Choose(count));
@@ -86,6 +86,25 @@ public sealed class FetchPaceTests
 
         load.Record(default, isInSync: true, _nowMs + 30_000);
         Assert.Equal(1, load.Choose(count));
+    }
+
+    [Theory]
+    [InlineData(LeaderLoad.ManyLogs - 1, 1000, 8)]
+    [InlineData(LeaderLoad.ManyLogs, 1000, 1)]
+    [InlineData(1, LeaderLoad.SlowInARow, 1)]
+    public void Leader_WhoseSlowFlushesAreSharedOrSometimesFast_KeepsOneFetcher(int logs, int fastEvery, int expected)
+    {
+        const int SlowMs = 10;
+        LeaderLoad load = new(() => { });
+
+        for (int flush = 1; flush <= 300; flush++)
+        {
+            _nowMs += SlowMs;
+            load.Record(new ResponseSize(logs, 100, 100, 100), isInSync: true, _nowMs);
+            load.RecordFlush(flush % fastEvery == 0 ? 1 : SlowMs, logs);
+        }
+
+        Assert.Equal(expected, load.Choose(new(1, 1, 8)));
     }
 
     private FetchRequest Exchange(int bytes, int elapsedMs = 1)

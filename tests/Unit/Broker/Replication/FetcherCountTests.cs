@@ -79,7 +79,7 @@ public sealed class FetcherCountTests
         cluster.Disks[2].OnFlush = path =>
             path.Contains(Orders.Name, StringComparison.Ordinal) ? flush.Task : Task.CompletedTask;
 
-        for (int round = 0; round < 40; round++)
+        for (int round = 0; round < LeaderLoad.SlowInARow + 40; round++)
         {
             flush = new TaskCompletionSource();
             var produce = cluster.Connect().Produce(partition: round % Partitions);

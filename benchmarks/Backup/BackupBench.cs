@@ -11,13 +11,10 @@ internal sealed class BackupBench(TieredOptions options, TieredCluster node, str
     private const int RecordBytes = 1000;
     private const double MaxMegabytes = 200;
 
-    // A backup needs about the CPU time of kcat, and their ratio differs by a tenth between runs.
-    private const double MaxCpuRatio = 1.25;
-
     private readonly int _megabytes = options.Number("--mb", 1000);
     private double _peakMegabytes;
     private double _idleBytes;
-    private bool _keepsUp;
+    private bool _isCheaper;
 
     private string Lines => Path.Combine(folder, "lines");
 
@@ -30,7 +27,7 @@ internal sealed class BackupBench(TieredOptions options, TieredCluster node, str
         {
             await bench.CompareAsync();
             await bench.MeasureLargeAsync();
-            return bench._keepsUp && bench._peakMegabytes < MaxMegabytes && bench._idleBytes == 0 ? 0 : 1;
+            return bench._isCheaper && bench._peakMegabytes < MaxMegabytes && bench._idleBytes == 0 ? 0 : 1;
         });
 
     /// <summary>Runs only the comparison with kcat.</summary>
@@ -132,7 +129,7 @@ internal sealed class BackupBench(TieredOptions options, TieredCluster node, str
         }
 
         Console.Error.WriteLine($"a point without new records read {_idleBytes} bytes of records");
-        _keepsUp = CpuOf(saved) <= MaxCpuRatio * CpuOf(consumed) && CpuOf(restored) <= MaxCpuRatio * CpuOf(produced);
+        _isCheaper = CpuOf(saved) <= CpuOf(consumed) && CpuOf(restored) <= CpuOf(produced);
         return
         [
             new("A backup to a directory, beside `kcat -C` and a flush",

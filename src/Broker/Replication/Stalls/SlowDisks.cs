@@ -44,11 +44,12 @@ internal sealed class SlowDisks(StallServices services, Strand strand, Withdrawa
         foreach (string directory in services.TakeSlowDirectories())
         {
             _suspects.TryAdd(directory, new Suspect(directory));
+            _suspects[directory].SlowRecordsTick = tick;
         }
 
         foreach (Suspect suspect in _suspects.Count == 0 ? [] : _suspects.Values.ToArray())
         {
-            suspect.Note(_timer.Measure(suspect.Directory));
+            suspect.Note(suspect.NeedsTests(tick) ? _timer.Measure(suspect.Directory) : null);
             if (suspect.IsCleared)
             {
                 _suspects.Remove(suspect.Directory);
@@ -159,6 +160,7 @@ internal sealed class SlowDisks(StallServices services, Strand strand, Withdrawa
         private const int FirstScore = 5000 / DiskMonitor.TickMs;
         private const int SlowScore = FirstScore + (15_000 / DiskMonitor.TickMs);
         private const int MaxScore = 30_000 / DiskMonitor.TickMs;
+        private const int IdleTicks = 30_000 / DiskMonitor.TickMs;
 
         private volatile int _score = FirstScore;
 
@@ -172,6 +174,9 @@ internal sealed class SlowDisks(StallServices services, Strand strand, Withdrawa
         /// <summary>The time of the last test that was slow.</summary>
         public long SlowMs { get; private set; }
 
+        /// <summary>The tick of the last slow flush of records.</summary>
+        public long SlowRecordsTick { get; set; }
+
         /// <summary>The brokers whose answer is outstanding.</summary>
         public HashSet<int> Asked { get; } = [];
 
@@ -180,6 +185,11 @@ internal sealed class SlowDisks(StallServices services, Strand strand, Withdrawa
 
         /// <summary>The partition epoch in which each replica has asked to leave, with success.</summary>
         public Dictionary<(Uuid, int), int> LeftIn { get; } = [];
+
+        /// <summary>False if no record waits for this disk and no broker is faster, so that the tests would only keep
+        /// an idle node busy.</summary>
+        public bool NeedsTests(long tick) =>
+            tick - SlowRecordsTick < IdleTicks || Faster.Values.Any(static replicas => replicas.Count > 0);
 
         public void Note(long? flushMs)
         {

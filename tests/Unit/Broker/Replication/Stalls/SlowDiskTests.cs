@@ -151,6 +151,33 @@ public sealed class SlowDiskTests : IDisposable
     }
 
     [Fact]
+    public void Disks_AreAllSlowAndIdle_AreNoLongerTimed()
+    {
+        Start().SlowDown(1, SlowMs).SlowDown(2, SlowMs).SlowDown(3, SlowMs);
+        Write(forMs: NoticedMs);
+        _cluster.Advance(70_000);
+        int timed = TimedFlushes;
+
+        _cluster.Advance(10_000);
+
+        AssertUntouched();
+        Assert.NotEqual(0, timed);
+        Assert.Equal(timed, TimedFlushes);
+    }
+
+    [Fact]
+    public void Disk_IsSlowerThanTheOthersAndIdle_StaysOutOfTheIsr()
+    {
+        Start().SlowDown(3, SlowMs);
+        Write(forMs: NoticedMs);
+
+        _cluster.Advance(80_000);
+
+        Assert.Equal([1, 2], Orders0.Isr.Order());
+        Assert.Single(Findings(3));
+    }
+
+    [Fact]
     public void Disks_AreFast_AreNeverTimed()
     {
         Start().SlowDown(3, 90);

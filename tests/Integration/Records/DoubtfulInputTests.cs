@@ -151,6 +151,7 @@ public sealed class DoubtfulInputTests(RecordsNode node) : IDisposable
     [InlineData(" --key id", "{'id':1}\n{'id':2}", "--key-field id", " --key-format string")]
     [InlineData(" -k alice", "hello from alice today", "with --key,", " -f string")]
     [InlineData(" -f csv", "{'id':1}\n{'id':2}", "JSON lines", " --columns a --first-row data")]
+    [InlineData(" -f csv --delimiter ,", "id;name\n1;Ann", "leave out --delimiter", " --first-row header")]
     public async Task Option_ThatTheInputContradicts_IsRefusedUntilItIsConfirmed(
         string options, string input, string hint, string remedy)
     {
@@ -171,6 +172,17 @@ public sealed class DoubtfulInputTests(RecordsNode node) : IDisposable
         await ProduceAsync(options, input.Replace('\'', '"'));
 
         Assert.Equal(input.Split('\n').Length, (await ValuesAsync()).Length);
+    }
+
+    [Theory]
+    [InlineData("note\ntea, milk")]
+    [InlineData("note, short\ntea")]
+    [InlineData("\"Last, First\"\n\"Bond, James\"")]
+    public async Task Table_WithOneColumnAndSomeCommas_IsSent(string input)
+    {
+        await ProduceAsync(" -f csv --delimiter ;", input);
+
+        Assert.Single(await ValuesAsync());
     }
 
     [Fact]

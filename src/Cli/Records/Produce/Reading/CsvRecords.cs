@@ -111,6 +111,14 @@ internal sealed class CsvRecords(CsvText text, ReadingPass pass) : IRecordReader
 
     private void DoubtFirstRow(CsvHeader first, string[] second, CsvColumns columns)
     {
+        if (_layout.Columns is null && first.Cells is [var name] && second is [var cell]
+            && text.Row is not ['"', ..]
+            && CsvHeader.Delimiters.Any(one => one != first.Delimiter && name.Contains(one) && cell.Contains(one)))
+        {
+            throw new FormatException($"the table would have the one column '{TextFile.Excerpt(name)}', so it seems to "
+                + "have another delimiter; correct or leave out --delimiter, or confirm it with --first-row header");
+        }
+
         if (_layout.Columns is null && columns.Key < 0 && !columns.IsHeader(second)
             && first.FindData(second) is { } data)
         {

@@ -6,8 +6,6 @@ namespace KRaftSharp.Broker.Replication.Fetching;
 /// <summary>The fetch state of one partition in one leader epoch. Owned by the fetcher's strand.</summary>
 internal sealed class FetchedPartition(Partition partition, int leaderEpoch)
 {
-    public const int MaxUnflushedBytes = 32 * 1024 * 1024;
-
     private (long Offset, int LastEpoch) _end;
 
     public Partition Partition => partition;
@@ -41,17 +39,16 @@ internal sealed class FetchedPartition(Partition partition, int leaderEpoch)
     /// <summary>True while the fetcher waits for a flush of this log. No request may name its end meanwhile.</summary>
     public bool IsFlushing { get; set; }
 
-    /// <summary>The bytes that were copied since the log was last flushed to its end.</summary>
-    public long UnflushedBytes { get; set; }
+    /// <summary>True from when <see cref="UnflushedCopies"/> has chosen this log until its flush has ended.</summary>
+    public bool HasFlushTurn { get; set; }
 
     /// <summary>True if the next request must leave this partition out.</summary>
     public bool IsLeftOut => IsRemoved || IsPaused || IsFlushing;
 
     /// <summary>True if the next fetch may name the log's end although it is not flushed.</summary>
     /// <remarks>An offset below the leader's high watermark neither commits a record nor lets this replica join the
-    /// ISR. So a replica that catches up flushes only from time to time, which keeps its last flush short.</remarks>
-    public bool MaySkipFlush =>
-        partition.Log.LogEndOffset < LeaderHighWatermark && UnflushedBytes < MaxUnflushedBytes;
+    /// ISR. So a replica that catches up flushes only from time to time.</remarks>
+    public bool MaySkipFlush => partition.Log.LogEndOffset < LeaderHighWatermark && !HasFlushTurn;
 
     /// <summary>True while a new log start is being checkpointed.</summary>
     public bool IsSavingStart { get; set; }

@@ -34,6 +34,9 @@ internal sealed class FollowerStep(
     /// <summary>The reason for which the log has refused the records, or null.</summary>
     public string? Refusal { get; private set; }
 
+    /// <summary>The bytes that the step has appended and left for a later flush.</summary>
+    public int UnflushedBytes { get; private set; }
+
     /// <summary>True if the step may wait for the disk, and so must not run on a socket thread. That is so if it
     /// truncates or empties the log, or if its records may replace lost ones, which changes the file that lists the
     /// log's damage. It is also so for a replica that catches up, because the operating system makes fast writers
@@ -154,8 +157,11 @@ internal sealed class FollowerStep(
     private void OnCopied(PartitionLog log, int bytes)
     {
         fetched.Partition.Traffic.Replicated(bytes);
-        fetched.UnflushedBytes = bytes + (log.RecoveryPoint >= fetched.SentOffset ? 0 : fetched.UnflushedBytes);
-        if (!log.IsFlushDue || !fetched.MaySkipFlush)
+        if (log.IsFlushDue && fetched.MaySkipFlush)
+        {
+            UnflushedBytes = bytes;
+        }
+        else
         {
             fetched.Partition.FlushIfDue(round.Wakes);
         }

@@ -31,6 +31,7 @@ internal sealed class ReplicaFetcher : IDisposable
     private readonly List<FetchedPartition> _listed = [];
     private readonly FollowerSession _session = new();
     private readonly FetchWindow _window = new();
+    private readonly UnflushedCopies _copies = new();
     private readonly FetchFailures _failures;
     private readonly FlushWait _flushes;
     private readonly LeaderLoad _load;
@@ -257,6 +258,7 @@ internal sealed class ReplicaFetcher : IDisposable
 
     private void OnFlushed(FetchedPartition fetched, bool isFlushed)
     {
+        fetched.HasFlushTurn = false;
         if (!isFlushed && !_isClosed && !fetched.IsRemoved)
         {
             PauseAfterError(fetched, ErrorCode.KafkaStorageError);
@@ -424,12 +426,19 @@ internal sealed class ReplicaFetcher : IDisposable
             if (step.Error == ErrorCode.None)
             {
                 _failures.Succeeded(step.Fetched);
+                _copies.Add(step.Fetched, step.UnflushedBytes);
                 List(step.Fetched);
             }
             else
             {
                 PauseAfterError(step.Fetched, step.Error, step.Refusal);
             }
+        }
+
+        foreach (FetchedPartition fetched in _copies.TakeIfFull())
+        {
+            fetched.HasFlushTurn = true;
+            List(fetched);
         }
 
         if (_session.IsFull)

@@ -112,11 +112,40 @@ public sealed class FollowerFlushTests
         List<long> points = [];
         for (int offset = 0; offset < 4; offset++)
         {
-            _broker.Respond(Records([offset], highWatermark: 100, valueBytes: FetchedPartition.MaxUnflushedBytes / 2));
+            _broker.Respond(Records([offset], highWatermark: 100, valueBytes: UnflushedCopies.MaxBytes / 2));
             points.Add(_broker.Log.RecoveryPoint);
         }
 
         Assert.Equal([0, 2, 2, 4], points);
+    }
+
+    [Fact]
+    public void Replicas_CopyMuchOnlyTogether_AllFlush()
+    {
+        const int Half = UnflushedCopies.MaxBytes / 2;
+        _broker.Assign(leader: 2, isr: [2]).Assign(leader: 2, isr: [2], partition: 1).Respond();
+        _broker.Respond(Records([0], highWatermark: 100, valueBytes: Half));
+        List<TaskCompletionSource> flushes = _broker.HoldFlushes();
+
+        _broker.Respond(Records([0], highWatermark: 100, valueBytes: Half, partition: 1));
+
+        Assert.Equal(2, flushes.Count);
+        Assert.Empty(_broker.Peers.Open<FetchRequest>());
+        flushes.ForEach(static flush => flush.SetResult());
+        Assert.Equal(1, _broker.Log.RecoveryPoint);
+        Assert.Single(_broker.Peers.Open<FetchRequest>());
+    }
+
+    [Fact]
+    public void Copies_StepWithoutUnflushedBytes_IsNotKept()
+    {
+        UnflushedCopies copies = new();
+        FetchedPartition copied = new(null!, 0);
+
+        copies.Add(new FetchedPartition(null!, 0), 0);
+        copies.Add(copied, UnflushedCopies.MaxBytes);
+
+        Assert.Equal([copied], copies.TakeIfFull());
     }
 
     [Fact]

@@ -34,7 +34,7 @@ jobs:
             echo "The tag of this commit must be v${version%.*} or v$version."; exit 1
           fi
           echo "version=$version" >>"$GITHUB_OUTPUT"
-      - run: scripts/pack.sh artifacts/release
+      - run: scripts/pack.sh release artifacts/release
       - name: Package the chart and the manifests
         env:
           VERSION: ${{ steps.version.outputs.version }}

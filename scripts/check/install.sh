@@ -47,7 +47,7 @@ for part in image kubernetes; do
 done
 [[ $(id -u) = 0 || ! ${parts[*]} =~ tool|guides|sample|aspire|deb ]] || fail "needs root, for namespaces"
 if [ -z "$no_build" ]; then
-  [[ ! ${parts[*]} =~ tool|guides|sample|aspire ]] || "$root/scripts/pack.sh"
+  [[ ! ${parts[*]} =~ tool|guides|sample|aspire ]] || "$root/scripts/pack.sh" release
   [[ ! ${parts[*]} =~ image || -n $image ]] || docker --context "${contexts[--docker]}" build -t kraftsharp "$root"
   [[ ! ${parts[*]} =~ deb ]] || "$root/scripts/publish.sh" deb
 fi
@@ -70,8 +70,13 @@ chmod 755 "$work"
 for part in "${parts[@]}"; do
   mkdir "$work/$part"
   cd "$work/$part"
-  # These steps need the network.
+  # These steps need the network, or the checkout.
   case $part in
+    tool)
+      for package in kraftsharp KRaftSharp.Aspire.Hosting; do
+        grep -q THIRD-PARTY-NOTICES.txt "$(printf '%s\n' "$artifacts/packages/$package".[0-9]*.nupkg | sort -V | tail -1)" ||
+          fail "the package $package lacks the licenses: build it with 'scripts/pack.sh release'"
+      done ;;
     guides)
       dotnet tool install --tool-path bin kraftsharp --source "$artifacts/packages" >install.log
       page=docs/start/first-program.md

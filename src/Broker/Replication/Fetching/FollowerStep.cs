@@ -157,6 +157,7 @@ internal sealed class FollowerStep(
     private void OnCopied(PartitionLog log, int bytes)
     {
         fetched.Partition.Traffic.Replicated(bytes);
+        fetched.Partition.CopiedBytes += fetched.IsInSync ? 0 : bytes;
         if (log.IsFlushDue && fetched.MaySkipFlush)
         {
             UnflushedBytes = bytes;
@@ -215,6 +216,15 @@ internal sealed class FollowerStep(
             fetched.Partition.Fitness.OnNoRoom(state);
         }
         else if (!fetched.IsInSync && log.LogEndOffset >= data.HighWatermark)
+        {
+            // The last flush of a copy can be long, and the fetchers of the ISR must not wait for it.
+            fetched.Partition.Flush(_ => OnCaughtUp(state));
+        }
+    }
+
+    private void OnCaughtUp(ReplicationState state)
+    {
+        if (state.LeaderEpoch == fetched.LeaderEpoch)
         {
             fetched.Partition.Fitness.OnCaughtUp(state);
         }

@@ -1,12 +1,14 @@
+using KRaftSharp.Broker.Replication.Partitions;
+
 namespace KRaftSharp.Broker.Replication.Fetching;
 
 /// <summary>The logs whose flush a fetcher has put off while they catch up. Belongs to the fetcher's strand.</summary>
-/// <remarks>A flush waits for everything that is already in the disk's queue. Say a broker copies 100 partitions of
-/// 8 MB into its page cache, and flushes them at the end. On a volume of 125 MB/s, each producer then waits for six
-/// seconds. So all logs of a fetcher share one limit, and are flushed when they reach it together.</remarks>
+/// <remarks>Say a broker copies 100 partitions of 8 MB. With a limit for each log, all 800 MB could wait in the page
+/// cache, until the operating system writes them at once and every producer waits behind them. So the logs of a fetcher
+/// share one limit. When they reach it, they flush in their <see cref="CopyTurns"/>, and the fetcher waits.</remarks>
 internal sealed class UnflushedCopies
 {
-    public const int MaxBytes = 8 * 1024 * 1024;
+    public const int MaxBytes = CopyTurns.MaxBytes;
 
     private readonly List<FetchedPartition> _logs = [];
     private long _bytes;

@@ -22,6 +22,9 @@ internal sealed class FlushSlots
     /// <summary>The time from which a flush is slow. A spinning disk needs about a tenth of it.</summary>
     public const int SlowMs = 100;
 
+    /// <summary>The size from which a copy waits for its turn. Smaller ones keep the limit even in all slots.</summary>
+    public const int LargeCopyBytes = CopyTurns.MaxBytes / Count;
+
     // A shared flush that was this slow may have waited for unrelated data on the same disk. Each log then flushes by
     // itself for a while.
     private const long SlowShareMs = 250;
@@ -53,14 +56,19 @@ internal sealed class FlushSlots
 
     /// <summary>Notes a log that must flush. Call <see cref="Start"/> after the last one.</summary>
     /// <param name="share">Null if the log must flush by itself.</param>
-    public void Add(string directory, IFlushWaiter waiter, FlushShare? share) => _strand.Post(() =>
+    /// <param name="copied">The unflushed bytes that the log has received while it was catching up.</param>
+    public void Add(string directory, IFlushWaiter waiter, FlushShare? share, long copied) => _strand.Post(() =>
     {
         if (!_directories.TryGetValue(directory, out Slots? slots))
         {
             _directories.Add(directory, slots = new Slots(directory));
         }
 
-        if (share is null)
+        if (copied >= LargeCopyBytes)
+        {
+            slots.Copies.Enqueue(waiter, copied);
+        }
+        else if (share is null)
         {
             slots.Waiting.Enqueue(waiter);
         }
@@ -71,12 +79,13 @@ internal sealed class FlushSlots
     });
 
     /// <param name="startMs">The time at which the flush in this slot began.</param>
-    public void Release(string directory, long startMs) => _strand.Post(() =>
+    public void Release(string directory, IFlushWaiter waiter, long startMs) => _strand.Post(() =>
     {
         Slots slots = _directories[directory];
         NoteTime(directory, startMs);
         Invariant.Require(slots.Used > 0, "only the holder of a flush slot releases it");
         slots.Used--;
+        slots.Copies.OnFlushed(waiter);
         Grant(slots);
     });
 
@@ -117,6 +126,11 @@ internal sealed class FlushSlots
 
     private void Grant(Slots slots)
     {
+        while (slots.Copies.TryDequeue(out IFlushWaiter? copy))
+        {
+            slots.Waiting.Enqueue(copy);
+        }
+
         while (slots.Used < Count && slots.Waiting.TryDequeue(out IFlushWaiter? waiter))
         {
             slots.Used++;
@@ -184,6 +198,8 @@ internal sealed class FlushSlots
         public string Directory => directory;
 
         public TopicTurns Waiting { get; } = new();
+
+        public CopyTurns Copies { get; } = new();
 
         /// <summary>At most <see cref="Count"/>. After each callback, logs wait only if all slots are used.</summary>
         public int Used { get; set; }

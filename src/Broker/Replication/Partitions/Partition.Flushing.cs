@@ -18,6 +18,10 @@ public sealed partial class Partition : IFlushWaiter
     private Action<bool>? _afterFlush;
     private FlushDeadline? _flushDeadline;
 
+    /// <summary>The bytes that this replica has received while it was catching up, since it last asked for a flush. On
+    /// the strand.</summary>
+    internal long CopiedBytes { get; set; }
+
     private bool CanFlush =>
         _state.Role != PartitionRole.None && !Log.IsOffline && !Log.IsClosed && !_services.Flushes.IsClosed;
 
@@ -51,7 +55,8 @@ public sealed partial class Partition : IFlushWaiter
         if (!_isFlushing)
         {
             _isFlushing = true;
-            _services.Flushes.Add(LogDirectory, this, Log.TryShareFlush());
+            _services.Flushes.Add(LogDirectory, this, Log.TryShareFlush(), CopiedBytes);
+            CopiedBytes = 0;
         }
 
         request.RunFirst(_services.Flushes.Start);
@@ -107,7 +112,7 @@ public sealed partial class Partition : IFlushWaiter
         finally
         {
             _flushSteps++;
-            _services.Flushes.Release(LogDirectory, startMs);
+            _services.Flushes.Release(LogDirectory, this, startMs);
         }
 
         _strand.Post(() =>

@@ -2,6 +2,7 @@ using KRaftSharp.Broker.Replication.Fetching;
 using KRaftSharp.Log;
 using KRaftSharp.Protocol.Connections;
 using KRaftSharp.Protocol.Messages;
+using KRaftSharp.Quorum.Transport;
 using static KRaftSharp.Tests.Unit.Broker.Replication.Fetches;
 
 namespace KRaftSharp.Tests.Unit.Broker.Replication.Fetching;
@@ -129,11 +130,63 @@ public sealed class FollowerFlushTests
 
         _broker.Respond(Records([0], highWatermark: 100, valueBytes: Half, partition: 1));
 
-        Assert.Equal(2, flushes.Count);
         Assert.Empty(_broker.Peers.Open<FetchRequest>());
-        flushes.ForEach(static flush => flush.SetResult());
-        Assert.Equal(1, _broker.Log.RecoveryPoint);
+        flushes[0].SetResult();
+        flushes[1].SetResult();
+        Assert.Equal((1, 1), (_broker[0].Log.RecoveryPoint, _broker[1].Log.RecoveryPoint));
         Assert.Single(_broker.Peers.Open<FetchRequest>());
+    }
+
+    [Theory]
+    [InlineData(false, 5000, 5000, 1)]
+    [InlineData(false, 3000, 3000, 2)]
+    [InlineData(false, 9000, 100, 2)]
+    [InlineData(true, 5000, 5000, 2)]
+    public void Flushes_OfTwoFollowers_RunSideBySideUnlessTheyAreLargeCopies(
+        bool isInSync, int firstKb, int secondKb, int atOnce)
+    {
+        int[] isr = isInSync ? [1, 2] : [2];
+        _broker.Assign(leader: 2, isr).Assign(leader: 2, isr, partition: 1).Respond();
+        List<TaskCompletionSource> flushes = _broker.HoldFlushes();
+
+        _broker.Respond(
+            Records([0], highWatermark: 1, valueBytes: firstKb * 1000),
+            Records([0], highWatermark: 1, valueBytes: secondKb * 1000, partition: 1));
+
+        Assert.Equal(atOnce, flushes.Count);
+        flushes[0].SetResult();
+        Assert.Equal(2, flushes.Count);
+        Assert.Equal(0, _broker.Partition.CopiedBytes);
+    }
+
+    [Fact]
+    public void Replica_HasCaughtUp_MovesToTheFetcherOfTheIsrOnlyAfterItsFlush()
+    {
+        _broker.Assign(leader: 2, isr: [2]).Assign(leader: 2, partition: 1);
+        List<SentRequest<FetchRequest>> sent = _broker.Peers.Open<FetchRequest>();
+        List<TaskCompletionSource> flushes = _broker.HoldFlushes();
+
+        sent[0].Respond(_broker.ResponseOf(Records([0], highWatermark: 1)));
+        sent[1].Respond(_broker.ResponseOf(Records([0], partition: 1)));
+        flushes[1].SetResult();
+
+        Assert.Equal([(1, 1)], Acknowledged());
+        Assert.Equal(500, _broker.SentFetch().Request.MaxWaitMs);
+    }
+
+    [Fact]
+    public void Replica_GetsANewLeaderDuringItsLastFlush_CatchesUpWithThatOneFirst()
+    {
+        int[] replicas = [1, 2, 3];
+        List<TaskCompletionSource> flushes = _broker.Assign(leader: 2, isr: [2, 3], replicas: replicas).HoldFlushes();
+        _broker.Respond(Records([0], highWatermark: 1));
+        _broker.Assign(leader: 3, isr: [2, 3], replicas: replicas);
+        flushes[0].SetResult();
+        IRpcChannel backlog = _broker.SentFetch().Channel;
+
+        _broker.Respond(Records([], highWatermark: 1));
+
+        Assert.NotSame(backlog, _broker.SentFetch().Channel);
     }
 
     [Fact]

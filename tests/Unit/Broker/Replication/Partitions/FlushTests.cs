@@ -69,13 +69,13 @@ public sealed class FlushTests
         List<string> started = [];
         for (int i = 0; i < FlushSlots.Count + 100; i++)
         {
-            slots.Add("/a", new Waiter("wide", started), share: null);
+            slots.Add("/a", new Waiter("wide", started), share: null, copied: 0);
         }
 
         slots.Start();
-        slots.Add("/a", new Waiter("quiet", started), share: null);
-        slots.Release("/a", _broker.Time.NowMs);
-        slots.Release("/a", _broker.Time.NowMs);
+        slots.Add("/a", new Waiter("quiet", started), share: null, copied: 0);
+        slots.Release("/a", new Waiter("wide", started), _broker.Time.NowMs);
+        slots.Release("/a", new Waiter("wide", started), _broker.Time.NowMs);
 
         Assert.Equal(["wide", "quiet"], started.Skip(FlushSlots.Count));
     }

@@ -52,7 +52,7 @@ internal sealed class BrokerRole
         _core = core;
         NodeEnvironment environment = core.Environment;
         _heartbeats = core.NewControllerChannel("heartbeat");
-        _forwarding = core.NewControllerChannel("forwarding");
+        _forwarding = core.NewControllerChannel(ForwardingChannel.Purpose);
         _replication = core.NewControllerChannel("alter-partition");
         _directories = new DirectoryPart(core, storage);
         _logs = _directories.Logs;

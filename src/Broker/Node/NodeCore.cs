@@ -31,6 +31,7 @@ internal sealed record NodeCore(
         new(Config.NodeId, Config.InterBrokerListener, Environment.Transport, () => Loader.Current)
         {
             OtherThread = Environment.OtherThread,
+            Time = Environment.Time,
         };
 
     /// <summary>The environment, with connections that <see cref="Peers"/> closes after a fencing.</summary>

@@ -24,6 +24,8 @@ internal sealed class BrokerConnections(int brokerId, string listener, ITranspor
 
     public ThreadSwitch OtherThread { get; init; }
 
+    public required TimeProvider Time { get; init; }
+
     public bool IsClosed { get; private set; }
 
     /// <summary>Wraps a transport, so that this class also disconnects its channels after a fencing. Whoever opens such
@@ -107,7 +109,9 @@ internal sealed class BrokerConnections(int brokerId, string listener, ITranspor
     {
         public IRpcChannel Open(PeerEndpoint target, string purpose)
         {
-            Channel channel = new(owner, inner.Open(target, purpose), leadsToBrokers);
+            IRpcChannel opened = inner.Open(target, purpose);
+            opened = purpose == ForwardingChannel.Purpose ? new ForwardingChannel(opened, owner.Time) : opened;
+            Channel channel = new(owner, opened, leadsToBrokers);
             lock (owner._lock)
             {
                 owner._channels.Add(channel);

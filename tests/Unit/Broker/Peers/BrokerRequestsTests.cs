@@ -26,8 +26,11 @@ public sealed class BrokerRequestsTests
     public void SendAsync_UnlessItStaysInline_ContinuesThroughTheOffload(bool staysInline)
     {
         List<Action> offloaded = [];
-        BrokerConnections peers =
-            new(0, "none", null!, () => _cluster.Nodes[0].Image) { OtherThread = new(offloaded.Add) };
+        BrokerConnections peers = new(0, "none", null!, () => _cluster.Nodes[0].Image)
+        {
+            OtherThread = new(offloaded.Add),
+            Time = new ManualTime(),
+        };
         BrokerRequests requests = new(peers, "test", TimeSpan.FromSeconds(1)) { StaysInline = staysInline };
 
         Task call = requests.FetchAsync(1, new());

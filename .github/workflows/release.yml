@@ -42,6 +42,7 @@ jobs:
           chart=packaging/helm/kraftsharp
           sed -i "s|^  repository: .*|  repository: ${IMAGE:-kraftsharp}|" $chart/values.yaml
           sed -i "s|^appVersion: .*|appVersion: $VERSION|" $chart/Chart.yaml
+          cp LICENSE NOTICE $chart
           helm lint --strict $chart
           helm package $chart --version "$VERSION" --app-version "$VERSION" --destination artifacts/release
           scripts/publish.sh manifests artifacts/release
@@ -107,6 +108,7 @@ jobs:
         with:
           fetch-depth: 0 # with the tags of all releases
           persist-credentials: false
+      - uses: ./.github/actions/sdk
       - uses: actions/download-artifact@v7
         with:
           merge-multiple: true

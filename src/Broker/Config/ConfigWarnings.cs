@@ -9,7 +9,16 @@ internal static class ConfigWarnings
     /// <summary>Returns one line for each finding. No line has a text value, because that can be a secret.</summary>
     public static IEnumerable<string> Of(NodeConfig config)
     {
-        foreach (string key in config.UnknownKeys)
+        // If a private key of several lines lacks its backslashes, each line of Base64 becomes a name without a value.
+        string[] strays = [.. config.UnknownKeys.Where(
+            key => !key.Contains('.') && config.UnknownValues.GetValueOrDefault(key, "").Trim('=').Length == 0)];
+        if (strays.Length > 0)
+        {
+            yield return "the configuration has lines that are not settings: ignored, and not shown because they may "
+                + "be secret. If a value has several lines, end each but the last with a backslash";
+        }
+
+        foreach (string key in config.UnknownKeys.Except(strays))
         {
             yield return key.StartsWith(BalanceConfigs.Prefix, StringComparison.Ordinal)
                 ? $"configuration {key} has no effect in this file: set it with 'configs alter broker default'"

@@ -68,12 +68,12 @@ internal sealed class LocalOptions
         }
 
         // The files of a local cluster would mislead in the report about another cluster.
+        string cluster = context.Variable("KRAFTSHARP_DATA") ?? "data";
         if (!context.UsesLocalCluster)
         {
-            return [];
+            return context.Servers == new ClusterSecrets(new ClusterFolder(cluster)).BootstrapServers ? [cluster] : [];
         }
 
-        string cluster = context.Variable("KRAFTSHARP_DATA") ?? "data";
         string[] clusters = new ClusterFolder(cluster).ListNodes() is [] ? [] : [cluster];
         return Directory.Exists(ServerCommand.DefaultData) ? [.. clusters, ServerCommand.DefaultData] : clusters;
     }

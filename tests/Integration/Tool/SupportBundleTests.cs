@@ -151,6 +151,20 @@ public sealed class SupportBundleTests : IDisposable
         }
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Bundle_BesideASecureLocalCluster_HasItsLogOnlyIfItIsAboutThatCluster(bool isSame)
+    {
+        await WriteAsync("1.properties", [new("listeners", $"SASL_SSL://{(isSame ? _nobody : "127.0.0.1:1")}")]);
+        await File.WriteAllTextAsync($"{_folder}/1.log", "a line\n");
+
+        await ToolCluster.RunAsync(
+            ["support-bundle", Zip], _nobody, [], null, variables: new() { ["KRAFTSHARP_DATA"] = _folder });
+
+        Assert.Equal(isSame, Unpack().ContainsKey("logs/1.log"));
+    }
+
     [Fact]
     public async Task Bundle_ToStandardOutput_IsOnlyTheArchive()
     {

@@ -26,7 +26,8 @@ internal sealed partial class Redaction
     /// </param>
     public Redaction(IEnumerable<KeyValuePair<string, string>> settings) => _secrets =
     [
-        .. settings.SelectMany(one => SecretsIn(one.Key, one.Value)).Where(secret => secret.Length >= MinSecretLength)
+        .. settings.SelectMany(one => SecretsIn(one.Key, one.Value))
+            .Where(secret => secret.Length >= MinSecretLength && !SecretWord().IsMatch(secret))
             .Distinct().OrderByDescending(secret => secret.Length),
     ];
 
@@ -148,6 +149,7 @@ internal sealed partial class Redaction
     {
         text = RecordMismatch().Replace(text, $"$1{Secrets.Hidden}");
         text = PrivateKey().Replace(text, Secrets.Hidden);
+        text = UnknownSetting().Replace(text, static name => IsName(name.Value) ? name.Value : Secrets.Hidden);
         text = _secrets.Aggregate(text, (rest, one) => rest.Replace(one, Secrets.Hidden, StringComparison.Ordinal));
         text = UrlLogin().Replace(text, $"://{Secrets.Hidden}@");
         text = UrlQuery().Replace(text, $"$1{Secrets.Hidden}");
@@ -160,6 +162,14 @@ internal sealed partial class Redaction
 
     [GeneratedRegex(SecretWords + @"\z")]
     private static partial Regex SecretName();
+
+    // A stray line of a JAAS entry begins with such a word. If it were hidden, Assignment would no longer match.
+    [GeneratedRegex("^" + SecretWords + @"\z")]
+    private static partial Regex SecretWord();
+
+    // The sentence of ConfigWarnings. The name can be a stray line of a secret, from a file that was repaired since.
+    [GeneratedRegex(@"(?<=configuration )\S+(?= is not known)")]
+    private static partial Regex UnknownSetting();
 
     // The sentence of TopicValidator, which can name the fields and map keys of a record.
     [GeneratedRegex(@"(Record \d+ of the batch: ).*", RegexOptions.Singleline)]

@@ -20,6 +20,8 @@ public sealed class RedactionTests
     [InlineData("Record 0 of the batch: field @@ is wrong\nnext", "Record 0 of the batch: [hidden]\nnext")]
     [InlineData("""{"a":"Record 7 of the batch: a\n@@","n":1}""", """{"a":"Record 7 of the batch: [hidden]","n":1}""")]
     [InlineData("""{"why":"Record 7 of the batch: @@""", """{"why":"Record 7 of the batch: [hidden]""")]
+    [InlineData("configuration @@ is not known: ignored", "configuration [hidden] is not known: ignored")]
+    [InlineData("configuration a.b is not known: ignored", "configuration a.b is not known: ignored")]
     [InlineData("1@a:9093 at PLAINTEXT://a:9092", "1@a:9093 at PLAINTEXT://a:9092")]
     public void Lines_WithAnUnknownSecret_HideItAndKeepTheRest(string text, string expected) =>
         Assert.Equal(expected, new Redaction([]).Lines(text.Replace("@@", Planted)));
@@ -51,6 +53,10 @@ public sealed class RedactionTests
     [InlineData("sasl.jaas.config=Module required username=\"billing-service\";", "billing-service")]
     public void Lines_WithAValueThatIsPublicOrShort_KeepIt(string file, string value) =>
         Assert.Equal(value, new Redaction(PropertyText.Parse(file)).Lines(value));
+
+    [Fact]
+    public void Lines_BesideAStrayLineOfAJaasEntry_StillHideOtherPasswords() => Assert.Equal(
+        "password=[hidden]", new Redaction([new("password", "\"x\";")]).Lines($"password={Planted}"));
 
     [Fact]
     public void Settings_OfAFile_ShowOnlyTheValuesThatAreKnownToBePublic() => Assert.Equal(

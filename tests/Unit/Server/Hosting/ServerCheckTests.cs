@@ -101,6 +101,20 @@ public sealed class ServerCheckTests
         Assert.Equal(["configuration a.b is not known: ignored"], warnings);
     }
 
+    [Theory]
+    [InlineData("MIIEvAIB=", false)]
+    [InlineData("MIIEvAIB==", false)]
+    [InlineData("MIIEvAIB=1", true)]
+    [InlineData("MIIEvAIB.name=", true)]
+    public void Run_UnknownLine_IsNamedUnlessItCanBeAPartOfAKey(string line, bool isNamed)
+    {
+        List<string> warnings = [];
+
+        ServerCheck.Run(TestConfigs.Parse(line), warnings.Add);
+
+        Assert.Equal(isNamed, Assert.Single(warnings).Contains("MIIEvAIB"));
+    }
+
     private static string? ErrorOf(string changes)
     {
         try

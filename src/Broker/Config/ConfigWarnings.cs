@@ -9,9 +9,9 @@ internal static class ConfigWarnings
     /// <summary>Returns one line for each finding. No line has a text value, because that can be a secret.</summary>
     public static IEnumerable<string> Of(NodeConfig config)
     {
-        // If a private key of several lines lacks its backslashes, each line of Base64 becomes a name without a value.
+        // If a key or a password continues on the next line without a backslash, that line becomes a name.
         string[] strays = [.. config.UnknownKeys.Where(
-            key => !key.Contains('.') && config.UnknownValues.GetValueOrDefault(key, "").Trim('=').Length == 0)];
+            key => !key.Contains('.') || config.UnknownValues.GetValueOrDefault(key) is "")];
         if (strays.Length > 0)
         {
             yield return "the configuration has lines that are not settings: ignored, and not shown because they may "

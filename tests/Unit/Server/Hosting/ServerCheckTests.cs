@@ -103,9 +103,9 @@ public sealed class ServerCheckTests
 
     [Theory]
     [InlineData("MIIEvAIB=", false)]
-    [InlineData("MIIEvAIB==", false)]
-    [InlineData("MIIEvAIB=1", true)]
-    [InlineData("MIIEvAIB.name=", true)]
+    [InlineData("MIIEvAIB=1", false)]
+    [InlineData("MIIEvAIB.name=", false)]
+    [InlineData("MIIEvAIB.name=1", true)]
     public void Run_UnknownLine_IsNamedUnlessItCanBeAPartOfAKey(string line, bool isNamed)
     {
         List<string> warnings = [];

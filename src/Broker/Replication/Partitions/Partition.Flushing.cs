@@ -18,8 +18,7 @@ public sealed partial class Partition : IFlushWaiter
     private Action<bool>? _afterFlush;
     private FlushDeadline? _flushDeadline;
 
-    /// <summary>The bytes that this replica has received while it was catching up, since it last asked for a flush. On
-    /// the strand.</summary>
+    /// <summary>The bytes received since the last flush, while this replica was catching up. On the strand.</summary>
     internal long CopiedBytes { get; set; }
 
     private bool CanFlush =>
@@ -56,7 +55,6 @@ public sealed partial class Partition : IFlushWaiter
         {
             _isFlushing = true;
             _services.Flushes.Add(LogDirectory, this, Log.TryShareFlush(), CopiedBytes);
-            CopiedBytes = 0;
         }
 
         request.RunFirst(_services.Flushes.Start);
@@ -135,7 +133,7 @@ public sealed partial class Partition : IFlushWaiter
     private void OnFlushed(WakeScope wakes)
     {
         Action<bool>? done = _afterFlush;
-        (_isFlushing, _afterFlush) = (false, null);
+        (_isFlushing, _afterFlush, CopiedBytes) = (false, null, 0);
         if (CanFlush)
         {
             FlushIfDue(wakes);

@@ -157,7 +157,7 @@ internal sealed class FollowerStep(
     private void OnCopied(PartitionLog log, int bytes)
     {
         fetched.Partition.Traffic.Replicated(bytes);
-        fetched.Partition.CopiedBytes += fetched.IsInSync ? 0 : bytes;
+        fetched.Partition.Fitness.CopiedBytes += fetched.IsInSync ? 0 : bytes;
         if (log.IsFlushDue && fetched.MaySkipFlush)
         {
             UnflushedBytes = bytes;

@@ -18,9 +18,6 @@ public sealed partial class Partition : IFlushWaiter
     private Action<bool>? _afterFlush;
     private FlushDeadline? _flushDeadline;
 
-    /// <summary>The bytes received since the last flush, while this replica was catching up. On the strand.</summary>
-    internal long CopiedBytes { get; set; }
-
     private bool CanFlush =>
         _state.Role != PartitionRole.None && !Log.IsOffline && !Log.IsClosed && !_services.Flushes.IsClosed;
 
@@ -54,7 +51,8 @@ public sealed partial class Partition : IFlushWaiter
         if (!_isFlushing)
         {
             _isFlushing = true;
-            _services.Flushes.Add(LogDirectory, this, Log.TryShareFlush(), CopiedBytes);
+            _services.Flushes.Add(LogDirectory, this, Log.TryShareFlush(), Fitness.CopiedBytes);
+            Fitness.CopiedBytes = 0;
         }
 
         request.RunFirst(_services.Flushes.Start);
@@ -133,7 +131,7 @@ public sealed partial class Partition : IFlushWaiter
     private void OnFlushed(WakeScope wakes)
     {
         Action<bool>? done = _afterFlush;
-        (_isFlushing, _afterFlush, CopiedBytes) = (false, null, 0);
+        (_isFlushing, _afterFlush) = (false, null);
         if (CanFlush)
         {
             FlushIfDue(wakes);

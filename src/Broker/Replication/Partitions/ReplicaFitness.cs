@@ -32,6 +32,10 @@ internal sealed class ReplicaFitness(Partition partition)
     public StepBackCause? Cause =>
         _isHanging ? StepBackCause.Hanging : _repair.Cause ?? (partition.Space.IsBlocking ? StepBackCause.Full : null);
 
+    /// <summary>The bytes that this replica has received while it was catching up, since it last asked for a flush. On
+    /// the partition's strand.</summary>
+    public long CopiedBytes { get; set; }
+
     public RepairState Repair => _repair;
 
     public bool IsFetching => _isFetching;

@@ -154,9 +154,9 @@ public sealed class FollowerFlushTests
             Records([0], highWatermark: 1, valueBytes: secondKb * 1000, partition: 1));
 
         Assert.Equal(atOnce, flushes.Count);
+        Assert.Equal(0, _broker.Partition.Fitness.CopiedBytes);
         flushes[0].SetResult();
         Assert.Equal(2, flushes.Count);
-        Assert.Equal(0, _broker.Partition.CopiedBytes);
     }
 
     [Fact]

@@ -23,7 +23,7 @@ internal static partial class SimilarNames
     /// <summary>Returns up to three similar names, the closest first.</summary>
     public static IReadOnlyList<string> Of(string wrong, IEnumerable<string> known)
     {
-        int max = wrong.Length <= 3 ? 1 : Math.Max(wrong.Length / 3, 2);
+        int max = wrong.Length <= 3 ? 1 : Math.Max(Math.Min(wrong.Length, MaxLength) / 3, 2);
         return [.. known.Distinct().Select(name => (name, distance: Distance(wrong, name)))
             .Where(pair => pair.distance <= max || pair.name.StartsWith(wrong, StringComparison.OrdinalIgnoreCase)
                 || pair.name.EndsWith($".{wrong}", StringComparison.OrdinalIgnoreCase))

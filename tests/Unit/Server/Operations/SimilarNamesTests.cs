@@ -23,4 +23,8 @@ public sealed class SimilarNamesTests
     [InlineData("importer", "exporter", false)]
     public void Typos_NewName_AreOnlySlipsOfALetter(string name, string known, bool isTypo) =>
         Assert.Equal(isTypo, SimilarNames.Typos(name, [known]) is [_]);
+
+    [Fact]
+    public void Of_ANameLongerThanTheComparedPart_FindsNoUnrelatedName() =>
+        Assert.Empty(SimilarNames.Of(new string('x', 1500), ["log.dirs"]));
 }

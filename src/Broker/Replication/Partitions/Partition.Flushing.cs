@@ -51,8 +51,7 @@ public sealed partial class Partition : IFlushWaiter
         if (!_isFlushing)
         {
             _isFlushing = true;
-            _services.Flushes.Add(LogDirectory, this, Log.TryShareFlush(), Fitness.CopiedBytes);
-            Fitness.CopiedBytes = 0;
+            _services.Flushes.Add(LogDirectory, this, Log.TryShareFlush(), Fitness.TakeCopiedBytes());
         }
 
         request.RunFirst(_services.Flushes.Start);

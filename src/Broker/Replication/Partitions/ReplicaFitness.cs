@@ -42,6 +42,13 @@ internal sealed class ReplicaFitness(Partition partition)
 
     private int BrokerId => partition.Services.Options.BrokerId;
 
+    public long TakeCopiedBytes()
+    {
+        long bytes = CopiedBytes;
+        CopiedBytes = 0;
+        return bytes;
+    }
+
     /// <summary>Replaces the state of the repair, and starts or stops the fetching to match it. On the partition's
     /// strand.</summary>
     public void SetRepair(RepairState repair, ReplicationState state)

@@ -124,7 +124,7 @@ internal sealed class SegmentVerification
             Segment.Restore(SegmentEnd.Read(Segment));
         }
 
-        bool isFlushed = _target.Log.PendingFlush.IsCompleted || _log.Recovery.Point > Segment.NextOffset;
+        bool isFlushed = _target.Log.Flusher.IsIdle || _log.Recovery.Point > Segment.NextOffset;
         if (isFlushed && IsAbortedIndexDamaged())
         {
             _log.Segments.WriteAborted(Segment, new AbortedChanges(Segment.Aborted.Entries));

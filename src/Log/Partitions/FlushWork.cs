@@ -9,7 +9,7 @@ internal sealed record FlushWork(long EndOffset, int Truncations, bool IsDirecto
 {
     public byte[]? Epochs { get; init; }
 
-    public TakenSnapshot? Snapshot { get; init; }
+    public List<TakenSnapshot>? Snapshots { get; init; }
 
     /// <summary>The segments with unflushed records, which the flush must release.</summary>
     public List<LogSegment>? Segments { get; private set; }
@@ -22,7 +22,7 @@ internal sealed record FlushWork(long EndOffset, int Truncations, bool IsDirecto
     public bool HasSmallFiles => IsDirectoryDirty || Indexes is not null || WritesFiles;
 
     /// <summary>True if the flush can create files, so that the folder must be flushed after them.</summary>
-    public bool WritesFiles => Epochs is not null || Snapshot is not null || Aborted is not null;
+    public bool WritesFiles => Epochs is not null || Snapshots is not null || Aborted is not null;
 
     public void Take(LogSegment segment, bool withAborted)
     {
@@ -34,7 +34,7 @@ internal sealed record FlushWork(long EndOffset, int Truncations, bool IsDirecto
 
         // Flush the indexes of the active segment only together with a producer snapshot, because a recovery ignores
         // their entries after the last snapshot.
-        if (segment.HasDirtyIndex && (segment.IsSealed || Snapshot is not null))
+        if (segment.HasDirtyIndex && (segment.IsSealed || Snapshots is not null))
         {
             segment.TakeDirtyIndexes(Indexes ??= []);
         }

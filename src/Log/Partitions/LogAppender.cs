@@ -48,7 +48,7 @@ internal sealed class LogAppender(LogState log, LogFlusher flusher, LogTruncator
             ErrorCode.KafkaStorageError, OfflineMessage, log.StartOffset));
     }
 
-    public LogAppendResult AppendAsFollower(ReadOnlyMemory<byte> records, int maxEpoch)
+    public LogAppendResult AppendAsFollower(ReadOnlyMemory<byte> records, int maxEpoch, bool holdsRolls)
     {
         if (log.IsOffline || log.IsClosed)
         {
@@ -79,7 +79,7 @@ internal sealed class LogAppender(LogState log, LogFlusher flusher, LogTruncator
                 {
                     StageRun(records, runStart, batches.Position);
                     runStart = batches.Position;
-                    RollBefore(info);
+                    RollBefore(info, holdsRolls);
                 }
 
                 log.Segments.Active.IndexIfAborted(log.Producers.Append(ProducerHeader.Of(batch.Bytes), batch.Bytes));
@@ -252,7 +252,7 @@ internal sealed class LogAppender(LogState log, LogFlusher flusher, LogTruncator
 
     /// <summary>Rolls so that a gap in the offsets begins the new segment. At the end of the old one, recovery would
     /// take it for lost records.</summary>
-    private void RollBefore(in BatchInfo batch)
+    private void RollBefore(in BatchInfo batch, bool holdsFlush)
     {
         if (_stagedBatches.Count > 0)
         {
@@ -261,7 +261,7 @@ internal sealed class LogAppender(LogState log, LogFlusher flusher, LogTruncator
 
         if (batch.LastOffset - log.EndOffset <= int.MaxValue)
         {
-            RollTo(log.EndOffset);
+            RollTo(log.EndOffset, holdsFlush);
             return;
         }
 
@@ -359,7 +359,7 @@ internal sealed class LogAppender(LogState log, LogFlusher flusher, LogTruncator
         }
     }
 
-    public void RollTo(long baseOffset)
+    public void RollTo(long baseOffset, bool holdsFlush = false)
     {
         LogSegment old = log.Segments.Active;
         if (old.BaseOffset == baseOffset)
@@ -381,6 +381,13 @@ internal sealed class LogAppender(LogState log, LogFlusher flusher, LogTruncator
         }
 
         log.Segments.Add(next);
-        flusher.StartWithSnapshot(baseOffset);
+        if (holdsFlush)
+        {
+            flusher.HoldRoll(baseOffset);
+        }
+        else
+        {
+            flusher.StartWithSnapshot(baseOffset);
+        }
     }
 }

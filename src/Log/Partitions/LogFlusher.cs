@@ -11,6 +11,9 @@ internal sealed class LogFlusher(LogState log)
     private Task _flush = Task.CompletedTask;
     private volatile bool _isClosing;
 
+    // The producer snapshots of the rolls that wait for the next flush. Null if no roll waits.
+    private volatile List<TakenSnapshot>? _heldRolls;
+
     // The number of truncations when the epoch file was last brought up to date.
     private int _truncationsOfEpochs;
 
@@ -19,6 +22,9 @@ internal sealed class LogFlusher(LogState log)
 
     /// <summary>The last flush that was started.</summary>
     public Task Pending => _flush;
+
+    /// <summary>True if no flush is running, and no roll waits for one.</summary>
+    public bool IsIdle => _flush.IsCompleted && _heldRolls is null;
 
     /// <summary>True if a flush of the active segment's file would make all records durable.</summary>
     public bool NeedsOnlyRecords => !log.IsOffline && !log.IsClosed && _flush.IsCompletedSuccessfully
@@ -93,11 +99,15 @@ internal sealed class LogFlusher(LogState log)
     }
 
     /// <summary>Starts a flush that ends with a producer snapshot. The indexes must be written.</summary>
-    public Task? StartWithSnapshot(long endOffset)
+    public Task? StartWithSnapshot(long endOffset) => Start(recordsOnly: false, TakeSnapshot(endOffset));
+
+    /// <summary>Like <see cref="StartWithSnapshot"/>, but leaves the work to the next flush.</summary>
+    public void HoldRoll(long endOffset)
     {
-        log.Snapshots.Prune(log.SettledOffset, offset => SegmentList.HasBaseOffset(log.Segments.All, offset));
-        log.Producers.AdvanceEndOffset(endOffset);
-        return Start(recordsOnly: false, log.Snapshots.Take(log.Producers));
+        lock (log.Recovery)
+        {
+            _heldRolls = With(_heldRolls, TakeSnapshot(endOffset)) ?? [];
+        }
     }
 
     /// <summary>Runs further flushes on another thread, after those that were started. A closed log skips them.
@@ -108,6 +118,23 @@ internal sealed class LogFlusher(LogState log)
         {
             return _flush = RunAfterAsync(_flush, flushes);
         }
+    }
+
+    private static List<TakenSnapshot>? With(List<TakenSnapshot>? snapshots, TakenSnapshot? one)
+    {
+        if (one is not null)
+        {
+            (snapshots ??= []).Add(one);
+        }
+
+        return snapshots;
+    }
+
+    private TakenSnapshot? TakeSnapshot(long endOffset)
+    {
+        log.Snapshots.Prune(log.SettledOffset, offset => SegmentList.HasBaseOffset(log.Segments.All, offset));
+        log.Producers.AdvanceEndOffset(endOffset);
+        return log.Snapshots.Take(log.Producers);
     }
 
     private async Task RunAfterAsync(Task previous, Action flushes)
@@ -130,13 +157,13 @@ internal sealed class LogFlusher(LogState log)
 
     private Task? StartLocked(bool recordsOnly, TakenSnapshot? snapshot)
     {
-        bool skipsEpochs = recordsOnly && !log.IsClosed && CanEpochsWait;
+        bool skipsEpochs = recordsOnly && _heldRolls is null && !log.IsClosed && CanEpochsWait;
         _truncationsOfEpochs = log.Recovery.Truncations;
         FlushWork work = new(
             log.EndOffset, log.Recovery.Truncations, log.Segments.IsDirectoryDirty, log.IsIdentityDirty)
         {
             Epochs = skipsEpochs ? null : log.Epochs.TakeChanges(),
-            Snapshot = snapshot,
+            Snapshots = With(_heldRolls, snapshot),
         };
 
         // Only a start, a roll or a truncation leaves work in closed segments, and each of them marks the directory.
@@ -154,7 +181,9 @@ internal sealed class LogFlusher(LogState log)
 
         log.IsIdentityDirty &= !log.Segments.IsDirectoryDirty;
         log.Segments.IsDirectoryDirty = false;
-        return _flush = RunFlushAsync(_flush, work);
+        _flush = RunFlushAsync(_flush, work);
+        _heldRolls = null;
+        return _flush;
     }
 
     private async Task RunFlushAsync(Task previous, FlushWork work)
@@ -202,9 +231,9 @@ internal sealed class LogFlusher(LogState log)
             EpochFiles.Write(log.OpenOptions.Storage, log.Directory, epochs, log.Options.IsTiered);
         }
 
-        if (work.Snapshot is { } snapshot && !log.IsClosed)
+        if (work.Snapshots is { } snapshots && !log.IsClosed)
         {
-            log.Snapshots.Publish(snapshot, () => log.IsClosed);
+            snapshots.ForEach(snapshot => log.Snapshots.Publish(snapshot, () => log.IsClosed));
         }
 
         if (work.IsDirectoryDirty && !log.IsClosed)

@@ -111,7 +111,7 @@ internal sealed class LogTruncator(LogState log, LogFlusher flusher)
 
     public bool TryStartAfter(LogPrefix prefix) => log.Guard(() =>
     {
-        if (!flusher.Pending.IsCompleted || log.IsClosed)
+        if (!flusher.IsIdle || log.IsClosed)
         {
             return false; // the flush could replace the new epoch file by the old one
         }

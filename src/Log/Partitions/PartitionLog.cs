@@ -210,8 +210,11 @@ public sealed class PartitionLog : IDisposable
     /// <param name="records">The batches.</param>
     /// <param name="maxEpoch">The epoch of the sender. An Apache Kafka leader sends from its file, so after a loss of
     /// leadership it can send records that it has since copied from its successor (KAFKA-18723).</param>
-    public LogAppendResult AppendAsFollower(ReadOnlyMemory<byte> records, int maxEpoch = int.MaxValue) =>
-        _appender.AppendAsFollower(records, maxEpoch);
+    /// <param name="holdsRolls">True if the caller will flush the log, and a roll must not begin a flush before that.
+    /// </param>
+    public LogAppendResult AppendAsFollower(
+        ReadOnlyMemory<byte> records, int maxEpoch = int.MaxValue, bool holdsRolls = false) =>
+        _appender.AppendAsFollower(records, maxEpoch, holdsRolls);
 
     /// <summary>Starts a new segment at the log end, unless the active one is empty.</summary>
     public void Roll() => _appender.Roll();

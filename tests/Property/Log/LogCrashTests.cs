@@ -2,6 +2,7 @@ using FsCheck;
 using FsCheck.Xunit;
 using KRaftSharp.Log;
 using KRaftSharp.Protocol.Primitives;
+using KRaftSharp.Protocol.Records;
 using KRaftSharp.Tests.Property.Simulation.Disk;
 
 namespace KRaftSharp.Tests.Property.Log;
@@ -88,7 +89,17 @@ public sealed class LogCrashTests
     {
         byte[] batch = LogModel.MakeBatch(random, world.NowMs, -1, -1, -1);
         LogAppendResult result = default;
-        world.Do(() => result = world.Log.AppendAsLeader(batch, epoch));
+        if (random.Below(2) == 0)
+        {
+            world.Do(() => result = world.Log.AppendAsLeader(batch, epoch));
+        }
+        else
+        {
+            RecordBatchMutator.SetBaseOffset(batch, model.End);
+            RecordBatchMutator.SetPartitionLeaderEpoch(batch, epoch);
+            world.Do(() => result = world.Log.AppendAsFollower(batch, holdsRolls: true));
+        }
+
         Assert.Null(result.ErrorMessage);
         model.Add(batch);
         world.Wait(random.Below(2));

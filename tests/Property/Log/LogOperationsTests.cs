@@ -152,7 +152,7 @@ public sealed class LogOperationsTests
 
             byte[] all = [.. bytes, .. bytes.Take(Rng.Below(20))];
             LogAppendResult result = default;
-            _world.Do(() => result = _world.Log.AppendAsFollower(all));
+            _world.Do(() => result = _world.Log.AppendAsFollower(all, holdsRolls: count % 2 == 0));
             Assert.Equal(ErrorCode.None, result.Error);
             Assert.Equal(_model.End - 1, result.LastOffset);
         }

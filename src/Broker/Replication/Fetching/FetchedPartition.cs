@@ -40,7 +40,7 @@ internal sealed class FetchedPartition(Partition partition, int leaderEpoch)
     public bool IsFlushing { get; set; }
 
     /// <summary>True from when <see cref="UnflushedCopies"/> has chosen this log until its flush has ended.</summary>
-    public bool HasFlushTurn { get; set; }
+    public bool IsChosenToFlush { get; set; }
 
     /// <summary>True if the next request must leave this partition out.</summary>
     public bool IsLeftOut => IsRemoved || IsPaused || IsFlushing;
@@ -48,7 +48,7 @@ internal sealed class FetchedPartition(Partition partition, int leaderEpoch)
     /// <summary>True if the next fetch may name the log's end although it is not flushed.</summary>
     /// <remarks>An offset below the leader's high watermark neither commits a record nor lets this replica join the
     /// ISR. So a replica that catches up flushes only from time to time.</remarks>
-    public bool MaySkipFlush => partition.Log.LogEndOffset < LeaderHighWatermark && !HasFlushTurn;
+    public bool MaySkipFlush => partition.Log.LogEndOffset < LeaderHighWatermark && !IsChosenToFlush;
 
     /// <summary>True while a new log start is being checkpointed.</summary>
     public bool IsSavingStart { get; set; }

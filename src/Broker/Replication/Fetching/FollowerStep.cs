@@ -189,7 +189,10 @@ internal sealed class FollowerStep(
             }
 
             removals.OnCopying(_removedTo, records.Span, data.LastStableOffset, data.HighWatermark);
-            LogAppendResult result = log.AppendAsFollower(records, fetched.LeaderEpoch);
+
+            // The flush of a roll would pass the CopyTurns. So it joins the flush that these records need anyway.
+            bool holdsRolls = !fetched.IsInSync && log.Options.FlushMessages == 1;
+            LogAppendResult result = log.AppendAsFollower(records, fetched.LeaderEpoch, holdsRolls);
             if (!result.IsSuccess)
             {
                 (Error, Refusal) = (result.Error, result.ErrorMessage ?? "the log refuses the records");

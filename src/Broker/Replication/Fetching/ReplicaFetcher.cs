@@ -258,7 +258,7 @@ internal sealed class ReplicaFetcher : IDisposable
 
     private void OnFlushed(FetchedPartition fetched, bool isFlushed)
     {
-        fetched.HasFlushTurn = false;
+        fetched.IsChosenToFlush = false;
         if (!isFlushed && !_isClosed && !fetched.IsRemoved)
         {
             PauseAfterError(fetched, ErrorCode.KafkaStorageError);
@@ -437,7 +437,7 @@ internal sealed class ReplicaFetcher : IDisposable
 
         foreach (FetchedPartition fetched in _copies.TakeIfFull())
         {
-            fetched.HasFlushTurn = true;
+            fetched.IsChosenToFlush = true;
             List(fetched);
         }
 

@@ -2,6 +2,7 @@ using KRaftSharp.Broker.Replication.Fetching;
 using KRaftSharp.Log;
 using KRaftSharp.Protocol.Connections;
 using KRaftSharp.Protocol.Messages;
+using KRaftSharp.Protocol.Records;
 using KRaftSharp.Quorum.Transport;
 using static KRaftSharp.Tests.Unit.Broker.Replication.Fetches;
 
@@ -157,6 +158,40 @@ public sealed class FollowerFlushTests
         Assert.Equal(0, _broker.Partition.Fitness.CopiedBytes);
         flushes[0].SetResult();
         Assert.Equal(2, flushes.Count);
+    }
+
+    [Theory]
+    [InlineData(false, 1, 0)]
+    [InlineData(false, int.MaxValue, 2)]
+    [InlineData(true, 1, 2)]
+    public void Rolls_OfAFollower_FlushAtOnceUnlessACopyWillFlushInItsTurn(bool isInSync, int flushMessages, int point)
+    {
+        _broker.LogOptions = _broker.LogOptions with { SegmentBytes = 1500, FlushMessages = flushMessages };
+        _broker.Assign(leader: 2, isr: isInSync ? [1, 2] : [2]);
+
+        _broker.Respond(Records([0, 1, 2], highWatermark: 4, valueBytes: 1000));
+
+        Assert.Equal((point, point > 0), (_broker.Log.RecoveryPoint, _broker.Log.Flusher.IsIdle));
+        _broker.Respond(Records([3], highWatermark: 4, valueBytes: 1000));
+        Assert.True(_broker.Log.Flusher.IsIdle);
+        Assert.All([1, 2, 3], offset => Assert.True(
+            _broker.Disk.Memory.FileExists($"{_broker.Log.Directory}/{offset:D20}.snapshot")));
+    }
+
+    [Fact]
+    public void Roll_OfACopyAtItsRecoveryPoint_SavesTheEpochsWithItsSnapshot()
+    {
+        _broker.LogOptions = _broker.LogOptions with { SegmentBytes = 2500 };
+        PartitionLog log = _broker.Assign(leader: 2, isr: [2]).Log;
+        for (int offset = 0; offset < 3; offset++)
+        {
+            byte[] batch = Records([offset], valueBytes: 1000).Records!.Value.ToArray();
+            RecordBatchMutator.SetPartitionLeaderEpoch(batch, offset);
+            Assert.True(log.AppendAsFollower(batch, holdsRolls: true).IsSuccess);
+            Assert.True(log.FlushRecordsAsync().AsTask().IsCompletedSuccessfully);
+        }
+
+        Assert.False(log.State.Epochs.HasChanges);
     }
 
     [Fact]

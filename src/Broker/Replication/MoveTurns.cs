@@ -1,35 +1,39 @@
 namespace KRaftSharp.Broker.Replication;
 
-/// <summary>Lets the moves between log directories create and swap their logs one at a time, in the order of their
-/// arrival. Thread-safe.</summary>
-/// <remarks>A swap takes about twenty flushes, and its replica does not serve meanwhile. When a disk with 200 small
-/// logs is emptied, all copies are complete at once. Without turns, all 200 replicas would stop serving, and then wait
-/// for each other's flushes. The creation of a copy takes a turn too, so that no swap waits behind 200 of those.
-/// </remarks>
-internal sealed class MoveTurns
+/// <summary>Lets only a few moves between log directories run a step at once, in the order of their arrival.
+/// Thread-safe.</summary>
+internal sealed class MoveTurns(int atOnce)
 {
-    private readonly Queue<TaskCompletionSource> _turns = new();
+    private readonly Queue<TaskCompletionSource> _waiting = new();
     private readonly Lock _lock = new();
+
+    // The moves that have a turn or wait for one.
+    private int _count;
 
     /// <summary>Completes when it is the caller's turn. The caller must then call <see cref="End"/>.</summary>
     public Task WaitAsync()
     {
-        TaskCompletionSource turn = new();
         lock (_lock)
         {
-            _turns.Enqueue(turn);
-            return _turns.Count == 1 ? Task.CompletedTask : turn.Task;
+            if (++_count <= atOnce)
+            {
+                return Task.CompletedTask;
+            }
+
+            TaskCompletionSource turn = new();
+            _waiting.Enqueue(turn);
+            return turn.Task;
         }
     }
 
-    /// <summary>Ends the current turn. The next move continues inside this call.</summary>
+    /// <summary>Ends a turn. The next move continues inside this call.</summary>
     public void End()
     {
         TaskCompletionSource? next;
         lock (_lock)
         {
-            _turns.Dequeue();
-            _turns.TryPeek(out next);
+            _count--;
+            _waiting.TryDequeue(out next);
         }
 
         next?.SetResult();

@@ -11,10 +11,11 @@ namespace KRaftSharp.Broker.Replication;
 /// <summary>Copies a replica's log to another log directory while the replica serves, and then pauses it to swap the
 /// logs (KIP-113).</summary>
 /// <remarks>The copy, which Kafka calls the future log, grows outside any strand, in slices of 1 MiB or of one larger
-/// batch. When it has caught up, the move waits for its turn (<see cref="MoveTurns"/>). Only then is the replica
-/// detached, the rest is copied, and the copy takes the log's place. During that swap, the broker rejects new requests
-/// for the partition with NOT_LEADER_OR_FOLLOWER, and clients retry. If the source is truncated during the move, the
-/// copy starts again. See "Moves between directories" in docs/internals/log.md.</remarks>
+/// batch, and is flushed after each piece of a few slices. When it has caught up, the move waits for its turn to swap.
+/// Only then is the replica detached, the rest is copied, and the copy takes the log's place. During that swap, the
+/// broker rejects new requests for the partition with NOT_LEADER_OR_FOLLOWER, and clients retry. If the source is
+/// truncated during the move, the copy starts again. See "Moves between directories" in docs/internals/log.md.
+/// </remarks>
 internal sealed class ReplicaMove(
     Partition partition, LogDirectory target, LogManager logs, ReplicaMoves moves, SlicePacer pacer)
 {
@@ -34,7 +35,7 @@ internal sealed class ReplicaMove(
     {
         try
         {
-            await InTurnAsync(() =>
+            await InTurnAsync(moves.Swaps, () =>
             {
                 _future = logs.CreateFuture(_source, target);
                 return Task.FromResult(true);
@@ -42,14 +43,11 @@ internal sealed class ReplicaMove(
             bool hasEnded = false;
             while (!hasEnded && !pacer.IsStopped && _future is { } future)
             {
-                int lastBytes = await CatchUpAsync(future);
-
-                // Measure the source's growth from its own size. The size of the copy would not do, because the copy
-                // lacks the batches that the source still has below its log start.
-                long caughtUpAtBytes = _source.SizeBytes;
-                await moves.Throttle.WaitOutAsync(pacer, lastBytes);
-                await future.FlushAsync();
-                hasEnded = await InTurnAsync(() => TrySwapAsync(future, caughtUpAtBytes));
+                if (await InTurnAsync(moves.PiecesInto(target), () => WritePieceAsync(future)) is { } caughtUp)
+                {
+                    await moves.Throttle.WaitOutAsync(pacer, caughtUp.LastSliceBytes);
+                    hasEnded = await InTurnAsync(moves.Swaps, () => TrySwapAsync(future, caughtUp.SourceBytes));
+                }
             }
         }
         catch (StorageException error)
@@ -64,18 +62,18 @@ internal sealed class ReplicaMove(
         }
     }
 
-    /// <summary>Runs a step while no other move runs one. Returns false if the move is cancelled first.</summary>
-    private async Task<bool> InTurnAsync(Func<Task<bool>> step)
+    /// <summary>Runs a step in its turn. Returns the default value if the move is cancelled first.</summary>
+    private async Task<T?> InTurnAsync<T>(MoveTurns turns, Func<Task<T>> step)
     {
-        await moves.Turns.WaitAsync();
+        await turns.WaitAsync();
         try
         {
             await pacer.NextSliceAsync(0); // leaves the thread of the request, or of the previous turn
-            return !pacer.IsStopped && await step();
+            return pacer.IsStopped ? default : await step();
         }
         finally
         {
-            moves.Turns.End();
+            turns.End();
         }
     }
 
@@ -100,13 +98,21 @@ internal sealed class ReplicaMove(
         return true;
     }
 
-    /// <summary>Copies until a slice reaches the end of the source, and returns the bytes of that slice. Returns 0 if a
-    /// slice copies nothing, as after an error, or if the move is cancelled.</summary>
+    private async Task<CaughtUp?> WritePieceAsync(PartitionLog future)
+    {
+        CaughtUp? caughtUp = await CopyPieceAsync(future);
+        await future.FlushAsync();
+        return caughtUp;
+    }
+
+    /// <summary>Copies until a slice reaches the end of the source, or copies nothing, as after an error. Returns null
+    /// if the piece is full or the move is cancelled before that.</summary>
     /// <remarks>It does not wait for an empty slice, because a live source grows between any two turns.</remarks>
-    private async Task<int> CatchUpAsync(PartitionLog future)
+    private async Task<CaughtUp?> CopyPieceAsync(PartitionLog future)
     {
         long end = 0;
-        while (await WaitForRoomAsync())
+        long pieceBytes = 0;
+        while (pieceBytes < ReplicaMoves.PieceBytes && await WaitForRoomAsync())
         {
             int bytes = await moves.Throttle.CopyInTurnAsync(pacer, () =>
             {
@@ -115,13 +121,14 @@ internal sealed class ReplicaMove(
             });
             if (bytes == 0 || future.LogEndOffset >= end)
             {
-                return bytes;
+                return new CaughtUp(bytes, _source.SizeBytes);
             }
 
+            pieceBytes += bytes;
             await pacer.NextSliceAsync(0);
         }
 
-        return 0;
+        return null;
     }
 
     /// <summary>Waits while the target disk is full. Returns false if the move is cancelled.</summary>
@@ -226,4 +233,8 @@ internal sealed class ReplicaMove(
         await pacer.NextSliceAsync(0); // leaves the strand
         return prefix;
     }
+
+    /// <param name="SourceBytes">The size from which the source's growth is measured. The size of the copy would not
+    /// do, because the copy lacks the batches that the source still has below its log start.</param>
+    private sealed record CaughtUp(int LastSliceBytes, long SourceBytes);
 }

@@ -11,11 +11,28 @@ namespace KRaftSharp.Broker.Replication;
 /// <summary>Tracks the replica moves between log directories that are in progress.</summary>
 internal sealed class ReplicaMoves(ReplicaManagerServices options, ReplicaManager replicas) : IDisposable
 {
+    /// <summary>The most that a move copies before it flushes.</summary>
+    public const int PieceBytes = CopyTurns.MaxBytes / PiecesAtOnce;
+
+    // One move can read its source while the other one flushes.
+    private const int PiecesAtOnce = 2;
+
     private readonly ConcurrentDictionary<TopicPartition, ReplicaMove> _moves = new();
+    private readonly ConcurrentDictionary<LogDirectory, MoveTurns> _pieces = new();
 
     public MoveThrottle Throttle { get; } = new(options.Time, options.MoveBytesPerSecond);
 
-    public MoveTurns Turns { get; } = new();
+    /// <summary>The turns in which moves create and swap their logs.</summary>
+    /// <remarks>A swap takes about twenty flushes, and its replica does not serve meanwhile. When a disk with 200 small
+    /// logs is emptied, all copies are complete at once. Without turns, all 200 replicas would stop serving, and then
+    /// wait for each other's flushes. The creation of a copy takes a turn too, so that no swap waits behind 200 of
+    /// those.</remarks>
+    public MoveTurns Swaps { get; } = new(atOnce: 1);
+
+    /// <summary>Returns the turns in which moves copy a piece into a directory and flush it.</summary>
+    /// <remarks>Without turns, 100 logs of 8 MB would reach the disk's queue at once, and producers would wait behind
+    /// them.</remarks>
+    public MoveTurns PiecesInto(LogDirectory target) => _pieces.GetOrAdd(target, static _ => new(PiecesAtOnce));
 
     /// <summary>Returns the replicas that are moving into a directory. Thread-safe.</summary>
     public IEnumerable<TopicPartition> Into(LogDirectory target) =>

@@ -84,6 +84,36 @@ public sealed class RoutineWorkTests
     }
 
     [Fact]
+    public void DirectoryMoves_OntoASlowDisk_CopyOnlyTwoPiecesAheadOfItsFlushes()
+    {
+        const int BatchBytes = 1_000_000;
+        ManualCluster cluster = new ManualCluster("log.dirs=/a,/b").WithOrders(null, 8, replicas: 1);
+        int[] moving = [.. Enumerable.Range(0, 8).Where(index => DirectoryOf(index) == "/b")];
+        foreach (int index in moving.SelectMany(index => Enumerable.Repeat(index, 7)))
+        {
+            cluster.Connect().Produce(Orders.Batch(BatchBytes), partition: index).Await();
+        }
+
+        AlterReplicaLogDirsRequest request = new() { Dirs = [new() { Path = "/a" }] };
+        request.Dirs[0].Topics.Add(new() { Name = Orders.Name, Partitions = [.. moving] });
+        TaskCompletionSource flush = new();
+        cluster.Disks[1].OnFlush =
+            path => path.Contains("-future", StringComparison.Ordinal) ? flush.Task : Task.CompletedTask;
+        cluster.Call<AlterReplicaLogDirsResponse>(request);
+        cluster.Advance(1000);
+
+        var dirs = cluster.Call<DescribeLogDirsResponse>(new DescribeLogDirsRequest { Topics = null });
+        var copies = dirs.Results[0].Topics[0].Partitions.Where(one => one.IsFutureKey);
+        Assert.Equal([0, 0, 4, 4], copies.Select(one => one.PartitionSize / BatchBytes).Order());
+
+        cluster.Run(flush.SetResult);
+        cluster.AdvanceUntil(() => moving.All(index => DirectoryOf(index) == "/a"));
+        Assert.All(moving, index => Assert.Equal(7, cluster.Log(1, index).LogEndOffset));
+
+        string DirectoryOf(int index) => cluster.Log(1, index).Directory[..2];
+    }
+
+    [Fact]
     public void DirectoryMoves_WhileOneSwapIsSlow_LeaveTheOtherReplicasServing()
     {
         const int Count = 12;

@@ -18,8 +18,8 @@ namespace KRaftSharp.Testing;
 /// id.</summary>
 public sealed class TestGroup
 {
-    // The longest wait for the members to look up their start offsets. A member that pauses its partitions, or seeks to
-    // offsets of its own, never looks them up.
+    // The longest wait for the members to start. A member that pauses its partitions never fetches them, and one that
+    // seeks to offsets of its own never asks for the committed ones.
     private static readonly TimeSpan StartPatience = TimeSpan.FromSeconds(5);
 
     private readonly KafkaTestCluster _cluster;

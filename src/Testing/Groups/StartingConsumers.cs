@@ -7,39 +7,39 @@ namespace KRaftSharp.Testing.Groups;
 
 /// <summary>Follows a consumer from its assignment to the offset at which it starts. Thread-safe.</summary>
 /// <remarks>A group is stable before its members have run their callbacks. And a member without a committed offset
-/// that starts at the end would miss a record that is written before it has looked that end up.</remarks>
+/// that starts at the end would miss a record that is written before it has looked that end up. A member can look up
+/// offsets for other reasons too, so only its first fetch shows that it has a position.</remarks>
 internal sealed class StartingConsumers
 {
     private readonly ConcurrentDictionary<(string Group, TopicPartition Partition), Start> _starts = new();
 
-    /// <summary>Notes a request after its response is ready.</summary>
-    public void Note(ClientRequest request)
+    /// <summary>Notes a request for committed offsets after its response is ready.</summary>
+    public void NoteOffsetFetch(ClientRequest request, OffsetFetchRequest fetch)
     {
-        if (request.Message is OffsetFetchRequest fetch)
+        var asked = fetch.Groups.SelectMany(group => (group.Topics ?? []).Select(
+            topic => (group.GroupId, request.PartitionOf(topic.Name, topic.TopicId, 0).Topic, topic.PartitionIndexes)))
+            .Concat((fetch.Topics ?? []).Select(topic => (fetch.GroupId, topic.Name, topic.PartitionIndexes)));
+        foreach ((string group, string topic, List<int> indexes) in asked)
         {
-            var asked = fetch.Groups.SelectMany(group => (group.Topics ?? []).Select(
-                topic =>
-                    (group.GroupId, request.PartitionOf(topic.Name, topic.TopicId, 0).Topic, topic.PartitionIndexes)))
-                .Concat((fetch.Topics ?? []).Select(topic => (fetch.GroupId, topic.Name, topic.PartitionIndexes)));
-            foreach ((string group, string topic, List<int> indexes) in asked)
-            {
-                indexes.ForEach(index => _starts[(group, new(topic, index))] = new Start(request.ClientId, false));
-            }
+            indexes.ForEach(index => _starts[(group, new(topic, index))] = new Start(request.ClientId, false));
         }
-        else if (request.Message is ListOffsetsRequest list)
+    }
+
+    /// <summary>Notes the partitions that a request fetches, as it arrives.</summary>
+    public void NoteFetch(ClientRequest request)
+    {
+        if (request.Traffic != Traffic.Reads)
         {
-            HashSet<TopicPartition> listed =
-            [
-                .. from topic in list.Topics
-                   from one in topic.Partitions
-                   select new TopicPartition(topic.Name, one.PartitionIndex),
-            ];
-            foreach (var (key, start) in _starts.ToArray())
+            return;
+        }
+
+        HashSet<TopicPartition> fetched =
+            [.. request.Partitions.Select(one => new TopicPartition(one.Topic, one.Partition))];
+        foreach (var (key, start) in _starts)
+        {
+            if (start.Client == request.ClientId && fetched.Contains(key.Partition))
             {
-                if (start.Client == request.ClientId && listed.Contains(key.Partition))
-                {
-                    _starts[key] = start with { HasLookedUp = true };
-                }
+                _starts.TryUpdate(key, start with { HasFetched = true }, start);
             }
         }
     }
@@ -54,7 +54,7 @@ internal sealed class StartingConsumers
     }
 
     public bool HasStarted(string group, TopicPartition partition, bool hasOffset) =>
-        _starts.TryGetValue((group, partition), out Start? start) && (hasOffset || start.HasLookedUp);
+        _starts.TryGetValue((group, partition), out Start? start) && (hasOffset || start.HasFetched);
 
-    private sealed record Start(string Client, bool HasLookedUp);
+    private sealed record Start(string Client, bool HasFetched);
 }

@@ -1,3 +1,4 @@
+using KRaftSharp.Client;
 using KRaftSharp.Client.Consumer;
 using KRaftSharp.Client.Producer;
 using KRaftSharp.Protocol;
@@ -111,6 +112,30 @@ public sealed class KitCallTests
     }
 
     [Fact]
+    public async Task Assigned_MemberLooksUpOtherOffsetsFirst_WaitsForItsPosition()
+    {
+        await using KafkaTestCluster kafka = await KafkaTestCluster.StartAsync();
+        TestTopic orders = await kafka.AddTopicAsync("orders");
+        TaskCompletionSource received = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        kafka.StartService(async stopping =>
+        {
+            await using KafkaConsumer consumer =
+                kafka.CreateConsumer(new() { GroupId = "billing", OffsetReset = OffsetReset.Latest });
+            consumer.Subscribe(orders, new SlowStart());
+            while (true)
+            {
+                using FetchedRecords fetched = await consumer.PollAsync(TimeSpan.FromSeconds(1), stopping);
+                _ = fetched.Partitions.Count > 0 && received.TrySetResult();
+            }
+        });
+
+        await kafka.Group("billing").AssignedAsync();
+        await orders.ProduceAsync("a", "1");
+
+        await received.Task.WaitAsync(Wait.Timeout, TestContext.Current.CancellationToken);
+    }
+
+    [Fact]
     public async Task Wait_TimedOut_GivesTheLagTheMembersAndTheStory()
     {
         await using KafkaTestCluster kafka = await KafkaTestCluster.StartAsync();
@@ -181,5 +206,15 @@ public sealed class KitCallTests
 
         static async Task<string> FailureOfAsync(Func<KafkaTestCluster, Task> scenario, FaultSweepOptions options) =>
             (await Assert.ThrowsAsync<FaultSweepException>(() => FaultSweep.RunAsync(scenario, options))).Message;
+    }
+
+    private sealed class SlowStart : IRebalanceListener
+    {
+        public async ValueTask OnAssignedAsync(KafkaConsumer consumer, IReadOnlyList<TopicPartition> partitions)
+        {
+            await consumer.CommittedAsync(partitions);
+            await consumer.EndOffsetsAsync(partitions);
+            await Task.Delay(500);
+        }
     }
 }

@@ -10,6 +10,15 @@ public sealed class LineReporter : IRunnerReporter
     /// </summary>
     private const string FileVariable = "KRAFTSHARP_TEST_RESULTS";
 
+    private static readonly TimeSpan LongestSilence = TimeSpan.FromMinutes(10);
+
+    // A test that hangs would keep the run from ever ending. The script then names the tests that were running.
+    private static readonly Timer Watchdog = new(static _ =>
+    {
+        Console.Error.WriteLine($"no test has begun or ended for {LongestSilence.TotalMinutes} minutes");
+        Environment.Exit(1);
+    });
+
     public bool CanBeEnvironmentallyEnabled => false;
 
     public string Description => "one line for each event, for scripts/test.sh";
@@ -25,6 +34,12 @@ public sealed class LineReporter : IRunnerReporter
     {
         string? path = Environment.GetEnvironmentVariable(FileVariable);
         Environment.SetEnvironmentVariable(FileVariable, null); // a runner that a test starts has results of its own
-        return new(new ResultLines(path is null ? logger.LogRaw : line => File.AppendAllText(path, line + "\n")));
+        return new(new ResultLines(path is null ? logger.LogRaw : line => Append(path, line)));
+    }
+
+    private static void Append(string path, string line)
+    {
+        Watchdog.Change(LongestSilence, Timeout.InfiniteTimeSpan);
+        File.AppendAllText(path, line + "\n");
     }
 }

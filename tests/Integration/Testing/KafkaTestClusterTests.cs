@@ -34,6 +34,24 @@ public sealed class KafkaTestClusterTests
     }
 
     [Fact]
+    public async Task Kill_WhileTheConsoleWaitsForASample_Ends()
+    {
+        CancellationToken cancellation = TestContext.Current.CancellationToken;
+        await using KafkaTestCluster kafka = await KafkaTestCluster.StartAsync(new TestClusterOptions
+        {
+            Nodes = 3,
+            Properties = new Dictionary<string, string> { ["kraftsharp.admin.listeners"] = "http://127.0.0.1:0" },
+        });
+        TestNode node = kafka.Nodes[0];
+        using HttpClient http = new();
+        node.Pause();
+        using Stream events = await http.GetStreamAsync($"{node.Server!.AdminAddresses[0]}/v1/events", cancellation);
+        await Task.Delay(300, cancellation); // the sample begins on another thread
+
+        await node.KillAsync().WaitAsync(Wait.Timeout, cancellation);
+    }
+
+    [Fact]
     public async Task Node_IsStopped_TheOthersTakeOver()
     {
         await using KafkaTestCluster cluster = await KafkaTestCluster.StartAsync(nodes: 3);

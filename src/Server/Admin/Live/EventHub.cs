@@ -86,7 +86,8 @@ internal sealed class EventHub : IAsyncDisposable
         using PeriodicTimer timer = new(Period, _services.Time);
         while (ListenerCount > 0 && !_stopped.IsCancellationRequested)
         {
-            Broadcast("sample", await TakeAsync(), AdminJson.Default.OverviewData);
+            // A sample never ends in a node that a test has killed.
+            Broadcast("sample", await TakeAsync().WaitAsync(_stopped.Token), AdminJson.Default.OverviewData);
             if (!await timer.WaitForNextTickAsync(_stopped.Token))
             {
                 return;

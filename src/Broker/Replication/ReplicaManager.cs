@@ -153,6 +153,7 @@ public sealed partial class ReplicaManager : IMetadataSubscriber
     /// <summary>Stops background work and checkpoints the high watermarks. LogManager closes the logs later.</summary>
     public async Task ShutdownAsync()
     {
+        await _moves.StopAsync();
         var closed = new TaskCompletionSource();
 
         // The code that awaits this callback continues inside it, and flushes files. So post a callback that may flush.
@@ -164,7 +165,6 @@ public sealed partial class ReplicaManager : IMetadataSubscriber
             _isrChanges.Dispose();
             _assigner.Dispose();
             _reporter.Dispose();
-            _moves.Dispose();
             Deadlines.Dispose();
             _maintenance.Dispose();
             closed.SetResult();

@@ -23,18 +23,33 @@ internal sealed class ReplicaMove(
 
     private readonly PartitionLog _source = partition.Log;
     private int _truncations = partition.Log.Truncations;
+    private readonly TaskCompletionSource _ended = new();
     private PartitionLog? _future;
 
     public LogDirectory Target => target;
 
     public TopicPartition Name => partition.TopicPartition;
 
-    public void Cancel() => pacer.Stop();
+    public bool IsCancelled => pacer.IsStopped;
 
-    public async Task RunAsync()
+    /// <summary>Completes when the copy has taken the log's place or is deleted.</summary>
+    public Task Ended => _ended.Task;
+
+    /// <summary>Ends the move after its current step. That step may be writing to the copy, so only the move itself
+    /// deletes it.</summary>
+    public void Cancel()
+    {
+        pacer.Stop();
+        moves.Swaps.Cancel(pacer);
+        moves.PiecesInto(target).Cancel(pacer);
+    }
+
+    /// <param name="previous">The end of the partition's last move, because a log has one copy at a time.</param>
+    public async Task RunAsync(Task previous)
     {
         try
         {
+            await previous;
             await InTurnAsync(moves.Swaps, () =>
             {
                 _future = logs.CreateFuture(_source, target);
@@ -57,15 +72,16 @@ internal sealed class ReplicaMove(
         finally
         {
             logs.DropFuture(_future); // does nothing if the copy has taken the log's place
-            moves.Ended(this);
+            moves.OnEnded(this);
             pacer.Dispose();
+            _ended.SetResult();
         }
     }
 
     /// <summary>Runs a step in its turn. Returns the default value if the move is cancelled first.</summary>
     private async Task<T?> InTurnAsync<T>(MoveTurns turns, Func<Task<T>> step)
     {
-        await turns.WaitAsync();
+        await turns.WaitAsync(pacer);
         try
         {
             await pacer.NextSliceAsync(0); // leaves the thread of the request, or of the previous turn
@@ -73,7 +89,7 @@ internal sealed class ReplicaMove(
         }
         finally
         {
-            turns.End();
+            turns.End(pacer);
         }
     }
 
@@ -152,7 +168,7 @@ internal sealed class ReplicaMove(
                 moves.Throttle.Charge(bytes);
             }
 
-            await logs.PromoteFutureAsync(Name);
+            await logs.PromoteFutureAsync(Name, () => IsCancelled);
         }
         finally
         {

@@ -9,7 +9,7 @@ using KRaftSharp.Protocol.Topics;
 namespace KRaftSharp.Broker.Replication;
 
 /// <summary>Tracks the replica moves between log directories that are in progress.</summary>
-internal sealed class ReplicaMoves(ReplicaManagerServices options, ReplicaManager replicas) : IDisposable
+internal sealed class ReplicaMoves(ReplicaManagerServices options, ReplicaManager replicas)
 {
     /// <summary>The most that a move copies before it flushes.</summary>
     public const int PieceBytes = CopyTurns.MaxBytes / PiecesAtOnce;
@@ -36,7 +36,7 @@ internal sealed class ReplicaMoves(ReplicaManagerServices options, ReplicaManage
 
     /// <summary>Returns the replicas that are moving into a directory. Thread-safe.</summary>
     public IEnumerable<TopicPartition> Into(LogDirectory target) =>
-        _moves.Where(move => move.Value.Target == target).Select(move => move.Key).Order();
+        _moves.Values.Where(move => move.Target == target && !move.IsCancelled).Select(move => move.Name).Order();
 
     /// <summary>Starts a move unless the replica is already in the target. Cancels a move to any other
     /// directory.</summary>
@@ -49,16 +49,13 @@ internal sealed class ReplicaMoves(ReplicaManagerServices options, ReplicaManage
             return ErrorCode.None;
         }
 
-        if (_moves.TryGetValue(name, out ReplicaMove? running))
+        ReplicaMove? previous = _moves.GetValueOrDefault(name);
+        if (previous is { IsCancelled: false } && previous.Target == target)
         {
-            if (running.Target == target)
-            {
-                return ErrorCode.None;
-            }
-
-            Cancel(name);
+            return ErrorCode.None;
         }
 
+        previous?.Cancel();
         if (!CanMove(partition, target))
         {
             return ErrorCode.KafkaStorageError;
@@ -67,25 +64,18 @@ internal sealed class ReplicaMoves(ReplicaManagerServices options, ReplicaManage
         var move = new ReplicaMove(partition, target, options.Logs, this, new SlicePacer(options.Time));
         _moves[name] = move;
         ReplicationLogMessages.MoveStarted(options.Logger, name, target.Path);
-        move.RunAsync().OwnedBy(options.OnStorageError);
+        move.RunAsync(previous?.Ended ?? Task.CompletedTask).OwnedBy(options.OnStorageError);
         return ErrorCode.None;
     }
 
-    public void Cancel(TopicPartition name)
-    {
-        if (_moves.TryRemove(name, out ReplicaMove? move))
-        {
-            move.Cancel();
-            options.Logs.DropFuture(options.Logs.Future(name));
-        }
-    }
+    public void Cancel(TopicPartition name) => _moves.GetValueOrDefault(name)?.Cancel();
 
-    public void Dispose()
+    /// <summary>Cancels all moves, and completes when none uses its logs any more.</summary>
+    public Task StopAsync()
     {
-        foreach (TopicPartition name in _moves.Keys)
-        {
-            Cancel(name);
-        }
+        ReplicaMove[] all = [.. _moves.Values.OrderBy(static move => move.Name)];
+        Array.ForEach(all, static move => move.Cancel());
+        return Task.WhenAll(all.Select(static move => move.Ended));
     }
 
     /// <summary>Stops serving a replica. Returns false if it was already removed.</summary>
@@ -94,7 +84,7 @@ internal sealed class ReplicaMoves(ReplicaManagerServices options, ReplicaManage
     /// <summary>Serves a detached replica again.</summary>
     public void Attach(TopicPartition name) => replicas.Attach(name);
 
-    public void Ended(ReplicaMove move) => _moves.TryRemove(KeyValuePair.Create(move.Name, move));
+    public void OnEnded(ReplicaMove move) => _moves.TryRemove(KeyValuePair.Create(move.Name, move));
 
     public bool IsFull(LogDirectory directory) => options.SpaceOf(directory.Path)?.IsLow == true;
 

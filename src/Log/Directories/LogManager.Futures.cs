@@ -42,8 +42,7 @@ public sealed partial class LogManager
         return future;
     }
 
-    /// <summary>Cancels a move and deletes its future log.</summary>
-    /// <remarks>Takes the log and not its name, which a later move may use by now.</remarks>
+    /// <summary>Deletes a future log that is no longer in use, unless it has been promoted.</summary>
     public void DropFuture(PartitionLog? future)
     {
         if (future is not null && _futures.TryRemove(KeyValuePair.Create(future.TopicPartition, future)))
@@ -82,7 +81,7 @@ public sealed partial class LogManager
     /// <summary>Replaces a log by its complete future log, which must no longer be in use. On the manager's
     /// strand.</summary>
     /// <exception cref="StorageException">The disk failed.</exception>
-    public async Task PromoteFutureAsync(TopicPartition partition)
+    public async Task PromoteFutureAsync(TopicPartition partition, Func<bool>? isCancelled = null)
     {
         if (!_futures.TryGetValue(partition, out PartitionLog? future) || Get(partition) is not { } current)
         {
@@ -107,11 +106,13 @@ public sealed partial class LogManager
         string path = SegmentFiles.Path(directory.Path, partition.ToString());
         (long logStart, long highWatermark) = (current.LogStartOffset, current.HighWatermark);
         await future.CloseAsync();
-        if (!_futures.TryRemove(KeyValuePair.Create(partition, future)))
+        if (isCancelled?.Invoke() == true)
         {
-            return; // cancelled meanwhile
+            DropFuture(future);
+            return;
         }
 
+        _futures.TryRemove(partition, out _);
         try
         {
             // A crash must not leave the copy without its log start, or deleted records would return.

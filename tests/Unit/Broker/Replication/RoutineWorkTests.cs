@@ -113,6 +113,67 @@ public sealed class RoutineWorkTests
         string DirectoryOf(int index) => cluster.Log(1, index).Directory[..2];
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void DirectoryMoves_CancelledDuringAFlush_KeepThatCopyUntilItEnds(bool beginsAgain)
+    {
+        ManualCluster cluster = new ManualCluster("log.dirs=/a,/b").WithOrders(null, 8, replicas: 1);
+        int[] moving = [.. Enumerable.Range(0, 8).Where(index => DirectoryOf(index) == "/b")];
+        Array.ForEach(moving, index => cluster.Connect().Produce(partition: index).Await());
+        TaskCompletionSource flush = new();
+        cluster.Disks[1].OnFlush =
+            path => path.Contains("-future", StringComparison.Ordinal) ? flush.Task : Task.CompletedTask;
+        Move("/a");
+
+        Move("/b");
+        Assert.Equal(2, Copies());
+        Move(beginsAgain ? "/a" : "/b");
+        Assert.Equal(beginsAgain ? 4 : 2, Copies());
+        cluster.Run(flush.SetResult);
+        cluster.Advance(1000);
+
+        Assert.Equal(0, Copies());
+        Assert.All(moving, index => Assert.Equal(beginsAgain ? "/a" : "/b", DirectoryOf(index)));
+
+        string DirectoryOf(int index) => cluster.Log(1, index).Directory[..2];
+
+        int Copies() => cluster.Disks[1].ListDirectories("/a")
+            .Count(name => name.EndsWith("-future", StringComparison.Ordinal));
+
+        void Move(string path)
+        {
+            AlterReplicaLogDirsRequest request = new() { Dirs = [new() { Path = path }] };
+            request.Dirs[0].Topics.Add(new() { Name = Orders.Name, Partitions = [.. moving] });
+            cluster.Call<AlterReplicaLogDirsResponse>(request);
+            cluster.Advance(100);
+        }
+    }
+
+    [Fact]
+    public void Shutdown_DuringTheFlushOfAMove_WaitsForIt()
+    {
+        ManualCluster cluster = new ManualCluster("log.dirs=/a,/b").WithOrders(replicas: 1);
+        cluster.Connect().Produce().Await();
+        TaskCompletionSource flush = new();
+        cluster.Disks[1].OnFlush =
+            path => path.Contains("-future", StringComparison.Ordinal) ? flush.Task : Task.CompletedTask;
+        string target = cluster.Log(1).Directory.StartsWith("/a", StringComparison.Ordinal) ? "/b" : "/a";
+        AlterReplicaLogDirsRequest request = new() { Dirs = [new() { Path = target }] };
+        request.Dirs[0].Topics.Add(new() { Name = Orders.Name, Partitions = [0] });
+        cluster.Call<AlterReplicaLogDirsResponse>(request);
+        cluster.Advance(100);
+
+        Task? shutdown = null;
+        cluster.Run(() => shutdown = cluster.Nodes[1].Replicas!.ShutdownAsync());
+        Assert.False(shutdown!.IsCompleted);
+        cluster.Run(flush.SetResult);
+
+        Assert.True(shutdown.IsCompletedSuccessfully);
+        Assert.DoesNotContain(
+            cluster.Disks[1].ListDirectories(target), name => name.EndsWith("-future", StringComparison.Ordinal));
+    }
+
     [Fact]
     public void DirectoryMoves_WhileOneSwapIsSlow_LeaveTheOtherReplicasServing()
     {

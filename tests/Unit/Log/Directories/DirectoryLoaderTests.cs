@@ -139,11 +139,12 @@ public sealed class DirectoryLoaderTests : IDisposable
     [Fact]
     public async Task Move_IsCancelledWhileItsCopyCloses_KeepsTheLogWhereItIs()
     {
-        PartitionLog future = await CopyAsync();
+        await CopyAsync();
         Disk.HoldFlushes();
-        Task promotion = _node.Manager.PromoteFutureAsync(Orders);
+        bool isCancelled = false;
+        Task promotion = _node.Manager.PromoteFutureAsync(Orders, () => isCancelled);
 
-        _node.Manager.DropFuture(future);
+        isCancelled = true;
         Disk.OnCall = static call => Assert.NotEqual("replace /b/log-start-offset-checkpoint", call);
         Disk.ReleaseFlushes();
         await promotion;

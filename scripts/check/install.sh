@@ -18,6 +18,8 @@
 set -euo pipefail
 # shellcheck source=scripts/lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../lib/common.sh"
+# shellcheck source=scripts/lib/package.sh
+source "$root/scripts/lib/package.sh"
 
 here=$root/scripts/check/install parts=() no_build='' image='' old_image=''
 declare -A contexts=()
@@ -74,7 +76,7 @@ for part in "${parts[@]}"; do
   case $part in
     tool)
       for package in kraftsharp KRaftSharp.Aspire.Hosting; do
-        grep -q THIRD-PARTY-NOTICES.txt "$(printf '%s\n' "$artifacts/packages/$package".[0-9]*.nupkg | sort -V | tail -1)" ||
+        grep -q THIRD-PARTY-NOTICES.txt "$(newest "$artifacts/packages/$package".[0-9]*.nupkg)" ||
           fail "the package $package lacks the licenses: build it with 'scripts/pack.sh release'"
       done ;;
     guides)

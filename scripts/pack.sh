@@ -43,6 +43,6 @@ if [ -n "$is_release" ]; then
 fi
 echo "packing KRaftSharp $package_version"
 retrying "pack" dotnet pack "$work/pack.slnf" -c Release -o "$out" -v q --nologo -p:RunAnalyzers=false \
-  -p:ContinuousIntegrationBuild=true "-p:Version=$version" "-p:PackageVersion=$package_version" \
-  "-p:ThirdPartyNotices=$notices" || fail "packing failed"
+  -p:ContinuousIntegrationBuild=true "-p:ThirdPartyNotices=$notices" "-p:Version=$version" \
+  "-p:PackageVersion=$package_version" || fail "packing failed"
 ls "$out"

@@ -41,7 +41,7 @@ internal sealed class FileCluster : IAsyncDisposable
 
     public FileNode[] Nodes { get; }
 
-    private string LogOutput =>
+    public string LogOutput =>
         string.Join('\n', Nodes.SelectMany(node => node.Lines.TakeLast(8).Select(line => $"{node.Id}: {line}")));
 
     public static string ListenersOf(FileNode node) => $"CLIENT://127.0.0.1:{node.ClientPort},"

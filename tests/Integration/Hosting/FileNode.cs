@@ -94,6 +94,7 @@ internal sealed class FileNode(int id, string folder) : ILoggerFactory, ILogger
         ProcessStartInfo info = new("dotnet", [typeof(Cli.Tool).Assembly.Location, "server", "--config", ConfigFile])
         {
             RedirectStandardOutput = true,
+            RedirectStandardError = true,
         };
         foreach ((string name, string value) in variables)
         {
@@ -102,20 +103,29 @@ internal sealed class FileNode(int id, string folder) : ILoggerFactory, ILogger
 
         Process process = Process.Start(info)!;
         TaskCompletionSource started = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        process.OutputDataReceived += (_, line) =>
-        {
-            Lines.Enqueue(line.Data ?? "the process has ended");
-            _ = line.Data is null
-                ? started.TrySetException(new IOException(string.Join('\n', Lines)))
-                : line.Data.Contains("Kafka Server started", StringComparison.Ordinal) && started.TrySetResult();
-        };
+        process.OutputDataReceived += Collect;
+        process.ErrorDataReceived += Collect;
         process.BeginOutputReadLine();
+        process.BeginErrorReadLine();
+        Task ended = process.WaitForExitAsync();
         _kill = async () =>
         {
             process.Kill();
-            await process.WaitForExitAsync();
+            await ended;
             process.Dispose();
         };
-        await started.Task;
+        if (await Task.WhenAny(started.Task, ended) == ended)
+        {
+            throw new IOException($"node {id} has ended:\n{string.Join('\n', Lines)}");
+        }
+
+        void Collect(object sender, DataReceivedEventArgs line)
+        {
+            Lines.Enqueue(line.Data ?? "");
+            if (line.Data?.Contains("Kafka Server started", StringComparison.Ordinal) == true)
+            {
+                started.TrySetResult();
+            }
+        }
     }
 }

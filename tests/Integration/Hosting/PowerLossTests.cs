@@ -263,13 +263,17 @@ public sealed class PowerLossTests : IAsyncDisposable
     private async Task StartBeforeTheProviderAsync(string login)
     {
         _cluster.Edit("initial.broker.registration.timeout.ms=1");
-        Task starts = Task.WhenAll(_cluster.Nodes.Select(node => node.StartAsync()));
-        await Wait.UntilAsync(() => starts.IsCompleted || _cluster.Nodes.All(
-            node => node.Lines.Any(line => line.Contains("to log in to each other", StringComparison.Ordinal))));
-        Assert.False(starts.IsCompleted, $"{starts.Exception}");
+        Task[] starts = [.. _cluster.Nodes.Select(node => node.StartAsync())];
+        Task<Task> first = Task.WhenAny(starts);
+        await Wait.UntilAsync(
+            () => first.IsCompleted || _cluster.Nodes.All(NamesItsProvider), () => _cluster.LogOutput);
+        Assert.All(starts, start => Assert.False(start.IsCompleted, $"{start.Exception}"));
         _provider.IsDown = login != "OAUTHBEARER";
         await (login == "GSSAPI" ? _kdc.StartAsync() : Task.CompletedTask);
-        await _cluster.ServingAsync(starts);
+        await _cluster.ServingAsync(Task.WhenAll(starts));
+
+        static bool NamesItsProvider(FileNode node) =>
+            node.Lines.Any(line => line.Contains("to log in to each other", StringComparison.Ordinal));
     }
 
     private async Task<Exception?> TryTokenAsync(FileNode node)

@@ -11,8 +11,10 @@ internal static class Alerts
 
     private static readonly string Rules = Repository.PathOf("docs", "alerts.yml");
 
-    // A full disk of the machine says nothing about the applications.
-    private const string Firing = "ALERTS{alertstate='firing',alertname!='KafkaDiskFilling'}";
+    // A full disk of the machine says nothing about the applications. The count of recent rebalances cannot stay as it
+    // is: Connect rebalances five times at its start, and those leave the metric's window before the rule fires.
+    private const string Firing =
+        "ALERTS{alertstate='firing',alertname!~'KafkaDiskFilling|KafkaGroupKeepsRebalancing'}";
 
     /// <summary>Returns promtool's report, or null if no alert fires.</summary>
     public static async Task<string?> FindAsync(StackNodes cluster, string backupMetrics)

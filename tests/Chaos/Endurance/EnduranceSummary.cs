@@ -32,7 +32,7 @@ internal static class EnduranceSummary
         where one.Drift is not null
         let levels = string.Concat(one.Drift!.Levels.Select(level => $"{level,8:F1}"))
         let verdict = one.Drift!.IsUpward ? "DRIFTS" : "steady"
-        select $"{one.Measure.Name,-26}{levels}  {verdict} (may rise by {one.Drift!.Allowance:F0})";
+        select $"{one.Measure.Name,-38}{levels}  {verdict} (may rise by {one.Drift!.Allowance:F0})";
 
     public static IEnumerable<string> Verdict(IReadOnlyList<string> violations, bool isJudged, ChaosOptions options)
     {

@@ -34,8 +34,11 @@ internal sealed class Gauges
             (new("write, median, ms", Slack: 5, Share: 1), now => Percentile(now.Writes, 0.5), []),
             (new("write, p99, ms", Slack: 25, Share: 1), now => Percentile(now.Writes, 0.99), []),
             (new("commit, median, ms", Slack: 10, Share: 1), now => Percentile(now.Commits, 0.5), []),
-            (new("slowest reader's lag, s", Slack: 5, Share: 1),
-                _ => workload.Ledgers.Max(ledger => ledger.BacklogSeconds), []),
+            .. from ledger in workload.Ledgers
+               from cursor in ledger.Cursors
+               select (
+                   new Measure($"lag of {cursor.Reader}, s", Slack: 5, Share: 1),
+                   new Func<Reading, double>(_ => ledger.LagSeconds(cursor)), new List<double>()),
         ];
         File.WriteAllLines(FileName, [string.Join('\t', ["seconds", .. _gauges.Select(one => one.Measure.Name)])]);
     }

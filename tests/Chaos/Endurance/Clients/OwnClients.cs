@@ -12,6 +12,11 @@ namespace KRaftSharp.Chaos.Endurance.Clients;
 internal sealed class OwnClients(ClientServices services)
 {
     private const int ReleasesOneIn = 20;
+
+    /// <summary>As in Java's copier. A transaction waits for several flushes in a row, so on a busy machine the default
+    /// of 500 would not keep up with the writers.</summary>
+    private const int CopiesPerTransaction = 5000;
+
     private static readonly TimeSpan PollTime = TimeSpan.FromMilliseconds(200);
 
     /// <summary>The time that an application spends on a batch. Without it, each record would get a commit.</summary>
@@ -75,8 +80,8 @@ internal sealed class OwnClients(ClientServices services)
         await using KafkaProducer producer = KafkaProducer.Create(
             ProducerOptions.FromProperties(services.Properties(Name, ("transactional.id", Name)), services.Log));
         await producer.InitTransactionsAsync(CancellationToken.None);
-        await using KafkaConsumer consumer =
-            KafkaConsumer.Create(MemberOptions(Name) with { EnableAutoCommit = false });
+        await using KafkaConsumer consumer = KafkaConsumer.Create(
+            MemberOptions(Name) with { EnableAutoCommit = false, MaxPollRecords = CopiesPerTransaction });
         consumer.Subscribe(input);
         while (!leave.IsCancellationRequested)
         {

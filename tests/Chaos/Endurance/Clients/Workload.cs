@@ -15,6 +15,10 @@ internal sealed class Workload
     private readonly Ledger _orders;
     private readonly Ledger _payments;
     private readonly Ledger _jobs;
+    private readonly Cursor _classic;
+    private readonly Cursor _modern;
+    private readonly Cursor _queue;
+    private readonly List<(string Topic, Ledger Ledger, Cursor Cursor)> _committed = [];
     private readonly CancellationTokenSource _noMoreWrites = new();
     private readonly CancellationTokenSource _noMoreReads = new();
     private readonly List<(string Name, Task Run)> _writers = [];
@@ -31,6 +35,18 @@ internal sealed class Workload
         _payments = new Ledger("payments", partitions: 3, slow, services.Findings);
         _jobs = new Ledger("jobs", partitions: 3, slow, services.Findings);
         Compacted = new Ledger("prices", partitions: 3, fast, services.Findings);
+        _classic = _orders.Follow("librdkafka's classic group", Delivery.AtLeastOnce);
+        _modern = _orders.Follow("our consumer group", Delivery.AtLeastOnce);
+        _queue = _jobs.Follow("our share group", Delivery.AnyOrder);
+        FollowCommitted(_payments.Topic, _payments, "librdkafka's transactions");
+        FollowCommitted(Copies[0], _orders, "our exactly-once copy");
+        if (options.JavaClassPath is not null)
+        {
+            FollowCommitted(Copies[1], _orders, "Java's exactly-once copy");
+        }
+
+        void FollowCommitted(string topic, Ledger ledger, string reader) =>
+            _committed.Add((topic, ledger, ledger.Follow(reader, Delivery.ExactlyOnce)));
     }
 
     public Ledger Compacted { get; }
@@ -122,34 +138,27 @@ internal sealed class Workload
 
     private void StartReaders(LibrdkafkaClients librdkafka, OwnClients own)
     {
-        Cursor classic = _orders.Follow("librdkafka's classic group", Delivery.AtLeastOnce);
-        Cursor modern = _orders.Follow("our consumer group", Delivery.AtLeastOnce);
-        Cursor queue = _jobs.Follow("our share group", Delivery.AnyOrder);
         for (int member = 0; member < 2; member++)
         {
-            Repeat(classic.Reader, leave => OnThread(() => librdkafka.ReadInGroup(_orders.Topic, classic, leave)));
-            Repeat(modern.Reader, leave => own.ReadInGroupAsync(_orders.Topic, modern, leave));
-            Repeat(queue.Reader, leave => own.WorkAsync(_jobs.Topic, queue, leave));
+            Repeat(_classic.Reader, leave => OnThread(() => librdkafka.ReadInGroup(_orders.Topic, _classic, leave)));
+            Repeat(_modern.Reader, leave => own.ReadInGroupAsync(_orders.Topic, _modern, leave));
+            Repeat(_queue.Reader, leave => own.WorkAsync(_jobs.Topic, _queue, leave));
         }
 
         _numbered.Add(new NumberedTopic(_orders.Topic, _orders, _orders.Acknowledged));
         _numbered.Add(new NumberedTopic(_jobs.Topic, _jobs, _jobs.Acknowledged));
-        ReadCommitted(_payments.Topic, _payments, "librdkafka's transactions");
-        ReadCommitted(Copies[0], _orders, "our exactly-once copy");
-        Repeat("our copier", leave => own.CopyAsync(_orders.Topic, Copies[0], leave));
-        if (_options.JavaClassPath is { } classPath)
+        foreach ((string topic, Ledger ledger, Cursor cursor) in _committed)
         {
-            ReadCommitted(Copies[1], _orders, "Java's exactly-once copy");
-            JavaClients java = new(_services, classPath);
-            Repeat("Java's copier", kill => java.CopyAsync(_orders.Topic, Copies[1], kill));
-        }
-
-        void ReadCommitted(string topic, Ledger ledger, string name)
-        {
-            Cursor cursor = ledger.Follow(name, Delivery.ExactlyOnce);
             _numbered.Add(new NumberedTopic(topic, ledger, cursor.Next));
             _readers.Add(Start($"the reader of {topic}", () => OnThread(
                 () => librdkafka.ReadCommitted(topic, ledger.Partitions, cursor, _noMoreReads.Token))));
+        }
+
+        Repeat("our copier", leave => own.CopyAsync(_orders.Topic, Copies[0], leave));
+        if (_options.JavaClassPath is { } classPath)
+        {
+            JavaClients java = new(_services, classPath);
+            Repeat("Java's copier", kill => java.CopyAsync(_orders.Topic, Copies[1], kill));
         }
     }
 

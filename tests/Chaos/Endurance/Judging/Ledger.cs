@@ -24,15 +24,16 @@ internal sealed class Ledger(string topic, int partitions, int perSecond, Findin
 
     public long Total => Enumerable.Range(0, partitions).Sum(Acknowledged);
 
-    /// <summary>The distance from the slowest reader to its writer.</summary>
-    public double BacklogSeconds => (double)Enumerable.Range(0, partitions).Max(Backlog) / perSecond;
-
     /// <summary>Adds a reader that must get every record. Call it before the writers start.</summary>
     public Cursor Follow(string reader, Delivery delivery)
     {
         _cursors.Add(new Cursor(reader, partitions, delivery, findings));
         return _cursors[^1];
     }
+
+    /// <summary>Returns the distance from a reader to the writer, in the partition where it is largest.</summary>
+    public double LagSeconds(Cursor cursor) =>
+        (double)Enumerable.Range(0, partitions).Max(partition => Sent(partition) - cursor.Next(partition)) / perSecond;
 
     public long Sent(int partition) => Volatile.Read(ref _sent[partition]);
 

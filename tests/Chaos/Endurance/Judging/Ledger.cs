@@ -33,7 +33,7 @@ internal sealed class Ledger(string topic, int partitions, int perSecond, Findin
 
     /// <summary>Returns the distance from a reader to the writer, in the partition where it is largest.</summary>
     public double LagSeconds(Cursor cursor) =>
-        (double)Enumerable.Range(0, partitions).Max(partition => Sent(partition) - cursor.Next(partition)) / perSecond;
+        (double)Enumerable.Range(0, partitions).Max(partition => Lag(cursor, partition)) / perSecond;
 
     public long Sent(int partition) => Volatile.Read(ref _sent[partition]);
 
@@ -59,6 +59,7 @@ internal sealed class Ledger(string topic, int partitions, int perSecond, Findin
     /// <summary>Counts a record of a committed transaction.</summary>
     public void Commit(int partition) => Interlocked.Increment(ref _acknowledged[partition]);
 
-    private long Backlog(int partition) =>
-        _cursors.Select(cursor => Sent(partition) - cursor.Next(partition)).DefaultIfEmpty().Max();
+    private long Backlog(int partition) => _cursors.Select(cursor => Lag(cursor, partition)).DefaultIfEmpty().Max();
+
+    private long Lag(Cursor cursor, int partition) => Sent(partition) - cursor.Next(partition);
 }

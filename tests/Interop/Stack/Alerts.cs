@@ -9,6 +9,8 @@ internal static class Alerts
 {
     private const int Minutes = 20;
 
+    private static readonly TimeSpan Calm = TimeSpan.FromMinutes(1);
+
     private static readonly string Rules = Repository.PathOf("docs", "alerts.yml");
 
     // A full disk of the machine says nothing about the applications. The count of recent rebalances cannot stay as it
@@ -19,11 +21,8 @@ internal static class Alerts
     /// <summary>Returns promtool's report, or null if no alert fires.</summary>
     public static async Task<string?> FindAsync(StackNodes cluster, string backupMetrics)
     {
-        using HttpClient http = new();
         string rules = await File.ReadAllTextAsync(Rules);
-        string[] pages = await Task.WhenAll(Enumerable.Range(1, LocalNodes.Count)
-            .Select(node => http.GetStringAsync(new Uri($"http://{cluster.AdminAddressOf(node)}/metrics")))
-            .Append(File.ReadAllTextAsync(backupMetrics)));
+        string[] pages = [.. await ScrapeAsync(cluster), await File.ReadAllTextAsync(backupMetrics)];
         var series =
             from page in pages.Index()
             from line in page.Item.Split('\n', StringSplitOptions.RemoveEmptyEntries)
@@ -47,5 +46,35 @@ internal static class Alerts
             """);
         return (await Record.ExceptionAsync(
             () => Shell.RunAsync("promtool", ["test", "rules", cluster.PathOf("alerts-test.yml")])))?.Message;
+    }
+
+    /// <summary>Stands in for the alert about repeated rebalances. Returns null if no group rebalances for a while.
+    /// </summary>
+    public static async Task<string?> FindRebalanceAsync(StackNodes cluster)
+    {
+        string[] before = await RebalanceCountersAsync(cluster);
+        await Task.Delay(Calm);
+        string[] after = await RebalanceCountersAsync(cluster);
+        return after.SequenceEqual(before) ? null : $"a group keeps rebalancing:\n{string.Join('\n', after)}";
+    }
+
+    private static async Task<string[]> RebalanceCountersAsync(StackNodes cluster)
+    {
+        string[] counters =
+        [
+            .. from page in await ScrapeAsync(cluster)
+               from line in page.Split('\n')
+               where !line.StartsWith('#') && line.Contains("_rebalance_count_total", StringComparison.Ordinal)
+               select line,
+        ];
+        Assert.NotEmpty(counters);
+        return counters;
+    }
+
+    private static async Task<string[]> ScrapeAsync(StackNodes cluster)
+    {
+        using HttpClient http = new();
+        return await Task.WhenAll(Enumerable.Range(1, LocalNodes.Count)
+            .Select(node => http.GetStringAsync(new Uri($"http://{cluster.AdminAddressOf(node)}/metrics"))));
     }
 }

@@ -213,7 +213,8 @@ internal sealed class StackRun(Workbench bench, List<Application> applications, 
     {
         await BackUpAsync();
         await Workbench.UntilAsync(() => Alerts.FindAsync(Current, Current.PathOf("backup.prom")));
-        Console.WriteLine($"ok {stage}: no alert fires");
+        await Workbench.UntilAsync(() => Alerts.FindRebalanceAsync(Current));
+        Console.WriteLine($"ok {stage}: no alert fires, and no group rebalances");
     }
 
     private string BackupOf(StackNodes cluster) => bench.PathOf(Path.GetFileName(cluster.PathOf()));

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # Searches for bugs beyond test.sh: check.sh COMMAND [OPTIONS]. Each command has a --help.
+#   long              the tests that take too long for .ci/run, and the main simulations with all their fixed seeds
 #   simulate          the deterministic simulator, on new seeds
 #   properties        all properties, with new values
 #   mutate            applies each mutation and checks that a property finds it

@@ -42,6 +42,8 @@ source_list >"$artifacts/native.new/.sources"
 find_version
 echo "$version $rid" >"$artifacts/native.new/.version"
 cd "$root"
+# With the collector's defaults, the compiler spends a quarter of its CPU time on collections. The size is 256 MiB.
+export DOTNET_gcConcurrent=0 DOTNET_GCDynamicAdaptationMode=0 DOTNET_GCgen0size=10000000
 # The binary ships without debug data, and the normal build has checked comments and nullability.
 DOTNET_TieredPGO=0 retrying "publish" dotnet publish src/Cli/KRaftSharp.Cli.csproj -c Release "${rid_option[@]}" \
   --artifacts-path "$artifacts/aot" -p:RunAnalyzers=false "-p:Version=$version" \

@@ -1,13 +1,14 @@
 #!/usr/bin/env bash
 # Runs the default tier of the tests, which needs only the SDK and takes a few minutes: scripts/test.sh [OPTIONS]
 #   --all           all tests with all their seeds, the analyzers, the format and the linters
-#   --rest          what --all adds to the default tier
+#   --rest          the tests that the default tier leaves out, except the long ones; the analyzers, format and linters
+#   --long          what --all has beyond those two: the long tests, and the main simulations with all their seeds
 #   --quick         only the fast unit tests and properties
-#   --filter TEXT   only the tests whose full name contains TEXT, of both tiers; a theory runs with all its arguments
+#   --filter TEXT   only the tests whose full name contains TEXT, of all tiers; a theory runs with all its arguments
 #   --seed N        the seed of the generated values and schedules, which is otherwise fixed
 # --filter Failover runs only the failover properties in tests/Property/Failover, and Failover.NAME one of them. They
 # then get a new seed, which is printed. With --story, each also tells what happened in one schedule that passed.
-# Beside --all, --rest or --quick, Failover is a filter like any other, and selects tests of all projects.
+# Beside the option of a tier, Failover is a filter like any other, and selects tests of all projects.
 # Tests and checks whose program is missing are left out, and named. With CI=true, the script installs those
 # programs, and one that is still missing fails the run.
 # It shows its progress every 20 seconds, and a failure at once. artifacts/tests has each test's result and duration.
@@ -27,8 +28,8 @@ while [ $# -gt 0 ]; do
       need_value --filter "$filter"
       [[ $filter != *'*'* ]] || fail "--filter takes a part of a name, without *"
       shift 2 ;;
-    --all | --rest | --quick)
-      [ "${tier:-${1#--}}" = "${1#--}" ] || fail "give only one of --all, --rest and --quick"
+    --all | --rest | --long | --quick)
+      [ "${tier:-${1#--}}" = "${1#--}" ] || fail "give only one of --all, --rest, --long and --quick"
       tier=${1#--}
       shift ;;
     --seed)
@@ -37,7 +38,7 @@ while [ $# -gt 0 ]; do
       shift 2 ;;
     --story) story=1; shift ;;
     -h | --help) usage; exit 0 ;;
-    *) fail "unknown option $1 (known: --all, --rest, --quick, --filter TEXT, --seed N, --story)" ;;
+    *) fail "unknown option $1 (known: --all, --rest, --long, --quick, --filter TEXT, --seed N, --story)" ;;
   esac
 done
 [ -n "$tier$filter" ] || tier=default
@@ -45,7 +46,7 @@ export KRAFTSHARP_TEST_TIER=$tier
 with_checks() { [ -z "$filter" ] && [[ $tier == all || $tier == rest ]]; }
 # Tests of other projects have this word in their names too, and need minutes and installed clients.
 is_failover() { [ -z "$tier" ] && [[ $filter == [Ff]ailover || $filter == [Ff]ailover.* ]]; }
-[ -z "$story" ] || is_failover || fail "--story needs --filter Failover, without --all, --rest or --quick"
+[ -z "$story" ] || is_failover || fail "--story needs --filter Failover, without --all, --rest, --long or --quick"
 if is_failover && [ "${KRAFTSHARP_SEED:-fresh}" = fresh ]; then
   export KRAFTSHARP_SEED=$(((RANDOM * 32768 + RANDOM) % 1000000000))
 fi
@@ -109,18 +110,18 @@ has_part() { [[ " $parts " == *" $1 "* ]]; }
 choose_tests() {
   selection=(-noColor)
   [ -z "$filter" ] || selection+=(-method "*$filter*")
-  if [ "$1" = Interop.Waiting ]; then
-    selection+=(-trait Category=Waiting)
-    return
-  fi
-  case $tier in
-    default) selection+=(-filter '/[Category!=Slow]' -filter '/[Category=Smoke]') ;;
-    quick) selection+=(-trait- Category=Slow) ;;
-    rest) selection+=(-trait Category=Slow) ;;
+  case $1:$tier in
+    *:default) selection+=(-filter '/[Category!=Slow]' -filter '/[Category=Smoke]') ;;
+    *:quick) selection+=(-trait- Category=Slow) ;;
+    Interop*:rest) selection+=(-trait- Category=Smoke -trait- Category=Long) ;; # all its tests are Slow
+    *:rest) selection+=(-trait Category=Slow -trait- Category=Smoke -trait- Category=Long) ;;
+    Property:long) selection+=(-trait Category=Long -trait Category=Smoke) ;; # only these have seeds
+    *:long) selection+=(-trait Category=Long) ;;
   esac
-  # These have no seeds, so the default tier has run them in full.
-  if [ "$1 $tier" = "Interop rest" ]; then selection+=(-trait- Category=Smoke); fi
-  if [ "$1" = Interop ] && has_part Interop.Waiting; then selection+=(-trait- Category=Waiting); fi
+  case $1 in
+    Interop.Waiting) selection+=(-trait Category=Waiting) ;;
+    Interop) ! has_part Interop.Waiting || selection+=(-trait- Category=Waiting) ;;
+  esac
 }
 
 runner_of() { echo "tests/${1%.*}/bin/Release/$build/KRaftSharp.Tests.${1%.*}.dll"; }

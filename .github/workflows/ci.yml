@@ -14,6 +14,17 @@ concurrency:
 
 jobs:
   linux:
+    name: ${{ matrix.name }}
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - name: tests
+            command: .ci/run
+          - name: long
+            command: scripts/check.sh long
+          - name: native
+            command: scripts/check.sh native
     runs-on: ubuntu-latest
     timeout-minutes: 90
     # The tests install their clients by the names of Debian's packages.
@@ -29,13 +40,13 @@ jobs:
       - uses: ./.github/actions/setup
         with:
           kafka: 'true'
-      - run: .ci/run
+      - run: ${{ matrix.command }}
         env:
           CI: 'true'
       - uses: actions/upload-artifact@v6
         if: failure()
         with:
-          name: linux
+          name: linux-${{ matrix.name }}
           path: |
             artifacts/tests
             artifacts/console

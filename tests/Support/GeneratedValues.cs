@@ -43,7 +43,7 @@ internal static class GeneratedValues
     };
 
     /// <summary>Returns how many of a test's seeds or cases to run. The default tier takes a tenth, but only of a
-    /// test that the other tier runs again with all of them.</summary>
+    /// test that another tier runs again with all of them.</summary>
     public static int Count(int all) =>
         Environment.GetEnvironmentVariable("KRAFTSHARP_TEST_TIER") == "default"
         && TestContext.Current.Test?.Traits.GetValueOrDefault("Category")?.Contains("Slow") == true

@@ -177,33 +177,32 @@ public sealed class ScriptTests : IDisposable
             """));
 
     [Theory]
-    [InlineData("none", 0, "4 passed, 0 failed, 1 skipped\nexit 0\n")]
-    [InlineData("none", 1, "3 passed, 1 failed, 1 skipped\nexit 1\n")]
-    [InlineData("", 0, "ran \nexit 1\n")]
-    [InlineData("--rest", 0, "ran --rest\nexit 1\n")]
-    public async Task Ci_BothTiersAndNativeBinary_AllDecideTheResult(string failing, int native, string end) =>
+    [InlineData("none", "2 passed, 0 failed, 2 skipped\nexit 0\n")]
+    [InlineData("", "ran \nexit 1\n")]
+    [InlineData("--rest", "ran --rest\nexit 1\n")]
+    public async Task Ci_BothTiers_DecideTheResult(string failing, string end) =>
         Assert.EndsWith(end, await RunAsync(FakeSdk + $$"""
             cp -R "$origin/.ci" .
             cat >scripts/test.sh <<'TESTS'
             mkdir -p artifacts/tests; echo "ran $*"
-            printf 'passed\t1\tBoth\npassed\t1\tOnly%s\nskipped\twhy\tC\n' "$*" >artifacts/tests/A.log
+            printf 'passed\t1\tA%s\nskipped\twhy\tB%s\n' "$*" "$*" >artifacts/tests/A.log
             [ "$*" != '{{failing}}' ]
             TESTS
-            echo 'exit {{native}}' >scripts/check.sh; echo : | tee scripts/publish.sh >scripts/lib/install-clients.sh
+            echo : >scripts/lib/install-clients.sh
             bash .ci/run && echo exit 0 || echo exit $?
             """), StringComparison.Ordinal);
 
     [Fact]
     public async Task Ci_AtItsEnd_ListsTheStepsAndTheTwentySlowestClassesOfBothTiers() => Assert.Matches(
-        @"default tier\n +7 s +tests/Unit\n.*second tier.*\n +7 s +tests/Unit\.Rest\n(.*\n){4}"
-        + @" +60 s  A\.C30\n(.*\n){18} +22 s  A\.C11\n31 passed, 0 failed, 0 skipped\n$",
+        @"default tier\n +7 s +tests/Unit\n.*second tier.*\n +7 s +tests/Unit\.Rest\n(.*\n){2}"
+        + @" +60 s  A\.C30\n(.*\n){18} +22 s  A\.C11\n60 passed, 0 failed, 0 skipped\n$",
         await RunAsync(FakeSdk + """
             cp -R "$origin/.ci" .
             cat >scripts/test.sh <<'TESTS'
             mkdir -p artifacts/tests; echo "10:00:00  tests/Unit${1:+.Rest}, 7 s: 30 passed"
             for n in $(seq 30); do printf 'passed\t%s.2\tA.C%s.Run(x: 1.5)\n' $n $n; done >artifacts/tests/A.log
             TESTS
-            echo : | tee scripts/check.sh scripts/publish.sh >scripts/lib/install-clients.sh
+            echo : >scripts/lib/install-clients.sh
             bash .ci/run
             """));
 
@@ -221,6 +220,11 @@ public sealed class ScriptTests : IDisposable
     [InlineData("--quick", "Unit -trait- Category=Slow\nProperty -trait- Category=Slow\n")]
     [InlineData("--filter OneTests.run", "Property -method *OneTests.run*\n")]
     [InlineData("--filter 'OneTests.Run(text: \"a b\")'", "Property -method *OneTests.Run*\n")]
+    [InlineData("--long --filter Run", "Property -method *Run* -trait Category=Long -trait Category=Smoke\n")]
+    [InlineData("--long --filter Linked", "Integration -method *Linked* -trait Category=Long\n")]
+    [InlineData(
+        "--rest --filter Run",
+        "Property -method *Run* -trait Category=Slow -trait- Category=Smoke -trait- Category=Long\n")]
     [InlineData("--filter LinkedTests", "Integration -method *LinkedTests*\n")]
     public async Task Test_WithAnOption_RunsOnlyTheProjectsThatCanMatch(string option, string runs) => Assert.Equal(
         runs, await RunAsync(FakeSdk + $$"""

@@ -11,7 +11,7 @@ public sealed class WorkflowTests
     [InlineData("soak")]
     public void EachLongCheck_BelongsToAJob(string script)
     {
-        string[] jobs = [".github/workflows/nightly.yml", ".ci/run", "scripts/test.sh"];
+        string[] jobs = [".github/workflows/nightly.yml", ".github/workflows/ci.yml", "scripts/test.sh"];
         string text = string.Concat(jobs.Select(file => File.ReadAllText(Repository.PathOf(file))));
 
         Assert.All(

@@ -10,6 +10,7 @@ namespace KRaftSharp.Tests.Unit.Broker.Config;
 /// node may crash or spin, and nothing may be deleted early. A node may refuse to start with a message, and a smallest
 /// value may forbid work, as a limit of 0 does.</summary>
 [Trait("Category", "Slow")]
+[Trait("Category", "Long")]
 public sealed class ExtremeValueTests
 {
     /// <summary>The settings whose smallest value asks for an early deletion.</summary>

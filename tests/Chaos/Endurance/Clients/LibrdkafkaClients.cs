@@ -9,6 +9,11 @@ internal sealed class LibrdkafkaClients(ClientServices services)
 {
     private const int RecordsPerTransaction = 15;
     private const double AbortedShare = 0.2;
+
+    /// <summary>A member that closes while its JoinGroup waits cannot leave, so the group waits for its session to end.
+    /// Each new coordinator starts that session again, so it must be shorter than the time between two faults.
+    /// </summary>
+    private const string SessionMs = "10000";
     private static readonly TimeSpan PollTime = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan Limit = Cursor.StallLimit;
 
@@ -160,6 +165,7 @@ internal sealed class LibrdkafkaClients(ClientServices services)
 
     private IConsumer<Ignore, byte[]> NewConsumer(string name) =>
         new ConsumerBuilder<Ignore, byte[]>(services.Properties(
-                name, ("group.id", name), ("auto.offset.reset", "earliest"), ("isolation.level", "read_committed")))
+                name, ("group.id", name), ("auto.offset.reset", "earliest"), ("isolation.level", "read_committed"),
+                ("session.timeout.ms", SessionMs)))
             .SetLogHandler((_, line) => services.Log.Write(name, line.Message)).Build();
 }

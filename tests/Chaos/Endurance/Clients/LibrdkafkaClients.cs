@@ -10,9 +10,8 @@ internal sealed class LibrdkafkaClients(ClientServices services)
     private const int RecordsPerTransaction = 15;
     private const double AbortedShare = 0.2;
 
-    /// <summary>A member that closes while its JoinGroup waits cannot leave, so the group waits for its session to end.
-    /// Each new coordinator starts that session again, so it must be shorter than the time between two faults.
-    /// </summary>
+    /// <summary>A fault can lose a member's LeaveGroup, and the group then waits until that member's session ends. Each
+    /// new coordinator starts the session again, so it must be shorter than the time between two faults.</summary>
     private const string SessionMs = "10000";
     private static readonly TimeSpan PollTime = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan Limit = Cursor.StallLimit;

@@ -105,6 +105,7 @@ internal sealed class EnduranceRun : IAsyncDisposable
         while (!HasFailed)
         {
             await SampleAsync(time, cancellation);
+            await WaitForReadersAsync(cancellation);
             if (_clock.Elapsed >= time)
             {
                 await FinishAsync(admin, cancellation);
@@ -125,10 +126,18 @@ internal sealed class EnduranceRun : IAsyncDisposable
             TimeSpan now = _clock.Elapsed;
             await _gauges.SampleAsync(now, isJudged: now >= MinWarmUp && now >= time * WarmUpShare, cancellation);
         }
+    }
 
-        foreach (Cursor cursor in _workload.Ledgers.SelectMany(ledger => ledger.Cursors))
+    /// <summary>A member that closes during an outage cannot leave its group, and keeps its partitions until its
+    /// session ends. Each move of the coordinator starts that session again, so the next fault has to wait.</summary>
+    private async Task WaitForReadersAsync(CancellationToken cancellation)
+    {
+        Cursor[] cursors = [.. _workload.Ledgers.SelectMany(ledger => ledger.Cursors)];
+        TimeSpan from = _clock.Elapsed;
+        while (!HasFailed && !cursors.All(cursor => cursor.HasAdvancedSince(from)))
         {
-            cursor.Watch(_clock.Elapsed);
+            await Task.Delay(200, cancellation);
+            Array.ForEach(cursors, cursor => cursor.Watch(_clock.Elapsed));
         }
     }
 

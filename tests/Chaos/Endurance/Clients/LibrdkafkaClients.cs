@@ -10,8 +10,8 @@ internal sealed class LibrdkafkaClients(ClientServices services)
     private const int RecordsPerTransaction = 15;
     private const double AbortedShare = 0.2;
 
-    /// <summary>A fault can lose a member's LeaveGroup, and the group then waits until that member's session ends. Each
-    /// new coordinator starts the session again, so it must be shorter than the time between two faults.</summary>
+    /// <summary>A member that closes while its JoinGroup waits cannot leave, and blocks the next rebalance until its
+    /// session ends. In the default of 45 seconds, the next member would often close too, and so on.</summary>
     private const string SessionMs = "10000";
     private static readonly TimeSpan PollTime = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan Limit = Cursor.StallLimit;

@@ -60,7 +60,7 @@ internal sealed class Cursor(string reader, int partitions, Delivery delivery, F
         }
     }
 
-    /// <summary>Returns true if <see cref="Watch"/> has seen progress in each partition at that time or later.</summary>
+    /// <summary>Returns true if <see cref="Watch"/> has seen each partition advance at that time or later.</summary>
     public bool HasAdvancedSince(TimeSpan time) => _watched.All(partition => partition.Since >= time);
 
     private void Repeat(int partition, long number)

@@ -42,6 +42,21 @@ public sealed class LedgerTests
         Assert.Equal(["queue has stalled: record 1 of partition 0 does not arrive"], _findings.All);
     }
 
+    [Fact]
+    public void HasAdvancedSince_OnePartitionStalls_IsFalseUntilItAdvances()
+    {
+        Cursor cursor = new("group", partitions: 2, Delivery.AtLeastOnce, _findings);
+        TimeSpan from = TimeSpan.FromSeconds(10);
+        cursor.Take(0, 0);
+        cursor.Watch(from);
+        Assert.False(cursor.HasAdvancedSince(from));
+
+        cursor.Take(1, 0);
+        cursor.Watch(from + TimeSpan.FromSeconds(45));
+
+        Assert.True(cursor.HasAdvancedSince(from));
+    }
+
     [Theory]
     [InlineData(7, "")]
     [InlineData(-1, "")]

@@ -71,7 +71,7 @@ internal sealed class CoordinatorLink(
     {
         TimeSpan timeout = LeaveTimeout(cluster.Options);
         long deadlineMs = Limited(cluster.Runtime.NowMs + (long)timeout.TotalMilliseconds);
-        Task sent = SendAsync(request, versions, timeout, CancellationToken.None);
+        Task sent = SendAcrossMoveAsync(request, versions, timeout, deadlineMs, cancellation);
         await cluster.WithinAsync(sent, deadlineMs, address: null, cancellation).Settled();
     }
 
@@ -115,6 +115,32 @@ internal sealed class CoordinatorLink(
             or ErrorCode.RequestTimedOut)
         {
             Volatile.Write(ref _cached, null);
+        }
+    }
+
+    /// <summary>If the coordinator has moved since the last heartbeat, it refuses the request, and the group would wait
+    /// for the member's session to end. Other errors get no retry, so that a close does not wait for a dead cluster.
+    /// </summary>
+    private async Task SendAcrossMoveAsync(
+        IApiMessage request, VersionRange versions, TimeSpan timeout, long deadlineMs, CancellationToken cancellation)
+    {
+        for (int attempt = 1; ; attempt++)
+        {
+            (ErrorCode error, _, BrokerResponse? response) =
+                await SendAsync(request, versions, timeout, CancellationToken.None).NoContext();
+            using (response)
+            {
+                error = response is null ? error : MemberResponses.ErrorOf(response.Message);
+            }
+
+            if (error is not (ErrorCode.NotCoordinator or ErrorCode.CoordinatorNotAvailable
+                or ErrorCode.CoordinatorLoadInProgress))
+            {
+                return;
+            }
+
+            InvalidateIfMoved(error);
+            await cluster.BackOffAsync(attempt, deadlineMs, "the coordinator still moves", cancellation).NoContext();
         }
     }
 

@@ -105,6 +105,37 @@ public sealed class ConsumerFaultTests
         Assert.Single(_cluster.Requests.OfType<OffsetCommitRequest>());
     }
 
+    [Theory]
+    [InlineData(ErrorCode.NotCoordinator, 2, 1)]
+    [InlineData(ErrorCode.CoordinatorNotAvailable, 2, 1)]
+    [InlineData(ErrorCode.CoordinatorLoadInProgress, 2, 0)]
+    [InlineData(ErrorCode.UnknownMemberId, 1, 0)]
+    public void Close_LeaveIsRefusedOnce_RetriesOnlyIfTheCoordinatorMoves(ErrorCode error, int leaves, int lookups)
+    {
+        Queue<ErrorCode> errors = new([error, ErrorCode.None]);
+        KafkaConsumer consumer = MemberWhoseLeaveGets(errors.Dequeue);
+
+        ValueTask close = consumer.DisposeAsync();
+        _cluster.Time.Advance(1000);
+
+        IApiMessage[] last = [.. _cluster.Requests.SkipWhile(static request => request is not LeaveGroupRequest)];
+        Assert.True(close.IsCompletedSuccessfully);
+        Assert.Equal(leaves, last.OfType<LeaveGroupRequest>().Count());
+        Assert.Equal(lookups, last.OfType<FindCoordinatorRequest>().Count());
+    }
+
+    [Fact]
+    public void Close_CoordinatorKeepsLoading_EndsWithinFiveSeconds()
+    {
+        KafkaConsumer consumer = MemberWhoseLeaveGets(static () => ErrorCode.CoordinatorLoadInProgress);
+
+        ValueTask close = consumer.DisposeAsync();
+        _cluster.Time.Advance(5000);
+
+        Assert.True(close.IsCompletedSuccessfully);
+        Assert.InRange(_cluster.Requests.OfType<LeaveGroupRequest>().Count(), 2, 50);
+    }
+
     [Fact]
     public void Seek_WhileTheCommittedOffsetIsLookedUp_Holds()
     {
@@ -316,6 +347,16 @@ public sealed class ConsumerFaultTests
 
     private KafkaConsumer Create(ConsumerOptions options) =>
         KafkaConsumer.Create(options with { BootstrapServers = "broker:1" }, _cluster.Runtime);
+
+    private KafkaConsumer MemberWhoseLeaveGets(Func<ErrorCode> error)
+    {
+        _cluster.Model.Respond = (_, request) =>
+            request is LeaveGroupRequest ? new LeaveGroupResponse { ErrorCode = error() } : AsCoordinator(request);
+        KafkaConsumer consumer = Create(new() { GroupId = "g" });
+        consumer.Subscribe(ModelCluster.Topic);
+        Assert.NotEmpty(Read(consumer));
+        return consumer;
+    }
 
     private KafkaConsumer AtStart(ConsumerOptions options)
     {

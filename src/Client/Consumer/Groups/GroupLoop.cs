@@ -157,8 +157,9 @@ internal sealed class GroupLoop
         using (response)
         {
             LeaderTopics = send.Request is JoinGroupRequest ? [] : LeaderTopics;
-            _link.InvalidateIfMoved(ErrorOf(response?.Message));
-            ReportWait(response is null ? error : ErrorOf(response.Message), reason);
+            ErrorCode refusal = MemberResponses.ErrorOf(response?.Message);
+            _link.InvalidateIfMoved(refusal);
+            ReportWait(response is null ? error : refusal, reason);
             lock (_gate)
             {
                 _membership.OnResponse(send, response?.Message, error, reason, _cluster.Runtime.NowMs);
@@ -270,15 +271,4 @@ internal sealed class GroupLoop
             // Use the cached metadata. The leader checks again when it changes.
         }
     }
-
-    private static ErrorCode ErrorOf(IApiMessage? response) => response switch
-    {
-        JoinGroupResponse join => join.ErrorCode,
-        SyncGroupResponse sync => sync.ErrorCode,
-        HeartbeatResponse heartbeat => heartbeat.ErrorCode,
-        LeaveGroupResponse leave => leave.ErrorCode,
-        ConsumerGroupHeartbeatResponse heartbeat => heartbeat.ErrorCode,
-        ShareGroupHeartbeatResponse heartbeat => heartbeat.ErrorCode,
-        _ => ErrorCode.None,
-    };
 }

@@ -17,6 +17,7 @@ internal sealed class ConsumerGroupClient
     private readonly ConsumerOptions _options;
     private readonly Assignment _assignment;
     private readonly GroupCommits _commits;
+    private readonly CoordinatorLink _heartbeatLink;
     private readonly GroupLoop _loop;
     private readonly MissingTopics _missing;
     private readonly ILogger _logger;
@@ -38,9 +39,8 @@ internal sealed class ConsumerGroupClient
         IMembership membership = options.GroupProtocol == GroupProtocol.Classic
             ? new ClassicMemberStateMachine(settings)
             : new ConsumerMemberStateMachine(settings);
-        _loop = new GroupLoop(
-            cluster, membership,
-            new CoordinatorLink(cluster, CoordinatorKind.Group, settings.GroupId, ChannelLane.Membership), inbox.Wake);
+        _heartbeatLink = new CoordinatorLink(cluster, CoordinatorKind.Group, settings.GroupId, ChannelLane.Membership);
+        _loop = new GroupLoop(cluster, membership, _heartbeatLink, inbox.Wake);
         _commits = new GroupCommits(this, cluster, options, assignment, inbox);
     }
 
@@ -166,6 +166,8 @@ internal sealed class ConsumerGroupClient
             (_pattern, _listener, _identity, TopicIds) = (null, null, null, TopicIdentities.None);
             if (leaveRequest is not null && notifiesCoordinator)
             {
+                // On the connection of the heartbeats, the leave would wait behind a join.
+                _commits.Link.InvalidateUnlessSharedBy(_heartbeatLink);
                 await _commits.Link.NotifyAsync(leaveRequest.Request, leaveRequest.Versions, cancellation).NoContext();
             }
         }

@@ -82,22 +82,15 @@ internal sealed class CoordinatorLink(
     public async Task<(ErrorCode Error, string? Reason, BrokerResponse? Response)> SendAsync(
         IApiMessage request, VersionRange versions, TimeSpan timeout, CancellationToken abandoned = default)
     {
-        CachedAddress? place = Volatile.Read(ref _cached);
-        if (place is null)
+        CoordinatorLookupResult place = await LocateAsync().NoContext();
+        if (place.Address is not { } address)
         {
-            CoordinatorLookupResult found = (await CoordinatorLookup.FindAsync(cluster, kind, [key]).NoContext())[0];
-            if (found.Address is not { } address)
-            {
-                return (found.Error, found.Message, null);
-            }
-
-            place = new CachedAddress(address);
-            Volatile.Write(ref _cached, place);
+            return (place.Error, place.Message, null);
         }
 
         abandoned.ThrowIfCancellationRequested();
         BrokerResponse response =
-            await cluster.ChannelTo(place.Address, lane).SendAsync(request, versions, timeout).NoContext();
+            await cluster.ChannelTo(address, lane).SendAsync(request, versions, timeout).NoContext();
         if (response.Message is not null)
         {
             return (ErrorCode.None, null, response);
@@ -118,19 +111,33 @@ internal sealed class CoordinatorLink(
         }
     }
 
-    /// <summary>If the coordinator has moved since the last heartbeat, it refuses the request, and the group would wait
-    /// for the member's session to end. Other errors get no retry, so that a close does not wait for a dead cluster.
-    /// </summary>
+    /// <summary>Invalidates the cached address unless another link to the same coordinator has it too. A link that is
+    /// seldom used can still have a former coordinator, whose machine may never respond.</summary>
+    public void InvalidateUnlessSharedBy(CoordinatorLink other)
+    {
+        if (Volatile.Read(ref _cached) != Volatile.Read(ref other._cached))
+        {
+            Volatile.Write(ref _cached, null);
+        }
+    }
+
+    /// <summary>Follows a coordinator that has moved or stopped, because otherwise the group would wait for the
+    /// member's session to end. A lookup that reaches no broker ends it, so that a close does not wait for a dead
+    /// cluster.</summary>
     private async Task SendAcrossMoveAsync(
         IApiMessage request, VersionRange versions, TimeSpan timeout, long deadlineMs, CancellationToken cancellation)
     {
         for (int attempt = 1; ; attempt++)
         {
-            (ErrorCode error, _, BrokerResponse? response) =
-                await SendAsync(request, versions, timeout, CancellationToken.None).NoContext();
-            using (response)
+            CoordinatorLookupResult place = await LocateAsync().NoContext();
+            ErrorCode error = place.Error;
+            if (place.Address is { } address)
             {
-                error = response is null ? error : MemberResponses.ErrorOf(response.Message);
+                using BrokerResponse response =
+                    await cluster.ChannelTo(address, lane).SendAsync(request, versions, timeout).NoContext();
+                error = response.TransportError == ErrorCode.NetworkException
+                    ? ErrorCode.CoordinatorNotAvailable
+                    : MemberResponses.ErrorOf(response.Message);
             }
 
             if (error is not (ErrorCode.NotCoordinator or ErrorCode.CoordinatorNotAvailable
@@ -142,6 +149,22 @@ internal sealed class CoordinatorLink(
             InvalidateIfMoved(error);
             await cluster.BackOffAsync(attempt, deadlineMs, "the coordinator still moves", cancellation).NoContext();
         }
+    }
+
+    private async ValueTask<CoordinatorLookupResult> LocateAsync()
+    {
+        if (Volatile.Read(ref _cached) is { } cached)
+        {
+            return new CoordinatorLookupResult(key, cached.Address, ErrorCode.None, null);
+        }
+
+        CoordinatorLookupResult found = (await CoordinatorLookup.FindAsync(cluster, kind, [key]).NoContext())[0];
+        if (found.Address is { } address)
+        {
+            Volatile.Write(ref _cached, new CachedAddress(address));
+        }
+
+        return found;
     }
 
     private long Limited(long deadlineMs) => Math.Min(deadlineMs, _closeDeadlineMs?.Value ?? long.MaxValue);

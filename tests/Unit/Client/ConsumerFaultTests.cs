@@ -136,6 +136,59 @@ public sealed class ConsumerFaultTests
         Assert.InRange(_cluster.Requests.OfType<LeaveGroupRequest>().Count(), 2, 50);
     }
 
+    [Theory]
+    [InlineData(1, 2)]
+    [InlineData(int.MaxValue, 1)]
+    public void Close_LeaveFindsNoConnection_RetriesOnlyIfABrokerResponds(int lostRequests, int leaves)
+    {
+        KafkaConsumer consumer = MemberWhoseLeaveGets(static () => ErrorCode.None);
+        _cluster.Model.OnRequest = request =>
+        {
+            if (request is LeaveGroupRequest)
+            {
+                (_cluster.Model.LostRequests, _cluster.Model.OnRequest) = (lostRequests, null);
+            }
+        };
+
+        ValueTask close = consumer.DisposeAsync();
+        _cluster.Time.Advance(1000);
+
+        Assert.True(close.IsCompletedSuccessfully);
+        Assert.Equal(leaves, _cluster.Requests.OfType<LeaveGroupRequest>().Count());
+    }
+
+    [Fact]
+    public void Close_OnlyHeartbeatsHaveSeenTheMove_LeavesAtTheNewCoordinator()
+    {
+        const int Successor = 3;
+        List<int> leftAt = [];
+        _cluster.Model.Respond = (_, request) => AsCoordinator(request);
+        KafkaConsumer consumer = Create(new() { GroupId = "g", EnableAutoCommit = false });
+        consumer.Subscribe(ModelCluster.Topic);
+        Assert.NotEmpty(Read(consumer));
+        _cluster.Model.Respond = (broker, request) =>
+        {
+            leftAt.AddRange(request is LeaveGroupRequest ? [broker] : []);
+            return request switch
+            {
+                HeartbeatRequest when broker != Successor =>
+                    new HeartbeatResponse { ErrorCode = ErrorCode.NotCoordinator },
+                FindCoordinatorRequest => new FindCoordinatorResponse
+                {
+                    Coordinators = [new() { Key = "g", Host = "broker", Port = Successor }],
+                },
+                _ => AsCoordinator(request),
+            };
+        };
+        _cluster.Time.Advance(10_000);
+
+        ValueTask close = consumer.DisposeAsync();
+        _cluster.Time.Advance(1000);
+
+        Assert.True(close.IsCompletedSuccessfully);
+        Assert.Equal([Successor], leftAt);
+    }
+
     [Fact]
     public void Seek_WhileTheCommittedOffsetIsLookedUp_Holds()
     {

@@ -1,4 +1,4 @@
-using System.Collections.Concurrent;
+using System.Runtime.InteropServices;
 using KRaftSharp.Client;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Server.Faults;
@@ -11,7 +11,9 @@ namespace KRaftSharp.Testing.Groups;
 /// offsets for other reasons too, so only its first fetch shows that it has a position.</remarks>
 internal sealed class StartingConsumers
 {
-    private readonly ConcurrentDictionary<(string Group, TopicPartition Partition), Start> _starts = new();
+    private readonly Lock _gate = new();
+    private readonly Dictionary<(string Client, TopicPartition Partition), PartitionReaders> _ofClients = [];
+    private readonly Dictionary<(string Group, TopicPartition Partition), PartitionReaders> _ofGroups = [];
 
     /// <summary>Notes a request for committed offsets after its response is ready.</summary>
     public void NoteOffsetFetch(ClientRequest request, OffsetFetchRequest fetch)
@@ -19,9 +21,17 @@ internal sealed class StartingConsumers
         var asked = fetch.Groups.SelectMany(group => (group.Topics ?? []).Select(
             topic => (group.GroupId, request.PartitionOf(topic.Name, topic.TopicId, 0).Topic, topic.PartitionIndexes)))
             .Concat((fetch.Topics ?? []).Select(topic => (fetch.GroupId, topic.Name, topic.PartitionIndexes)));
-        foreach ((string group, string topic, List<int> indexes) in asked)
+        lock (_gate)
         {
-            indexes.ForEach(index => _starts[(group, new(topic, index))] = new Start(request.ClientId, false));
+            foreach ((string group, string topic, List<int> indexes) in asked)
+            {
+                foreach (TopicPartition partition in indexes.Select(index => new TopicPartition(topic, index)))
+                {
+                    PartitionReaders readers = ReadersOf(request.ClientId, partition);
+                    readers.Expect(group);
+                    _ofGroups[(group, partition)] = readers;
+                }
+            }
         }
     }
 
@@ -33,13 +43,12 @@ internal sealed class StartingConsumers
             return;
         }
 
-        HashSet<TopicPartition> fetched =
-            [.. request.Partitions.Select(one => new TopicPartition(one.Topic, one.Partition))];
-        foreach (var (key, start) in _starts)
+        lock (_gate)
         {
-            if (start.Client == request.ClientId && fetched.Contains(key.Partition))
+            foreach (var fetched in request.Partitions)
             {
-                _starts.TryUpdate(key, start with { HasFetched = true }, start);
+                ReadersOf(request.ClientId, new(fetched.Topic, fetched.Partition))
+                    .NoteFetch(request.Context.Connection);
             }
         }
     }
@@ -47,14 +56,24 @@ internal sealed class StartingConsumers
     /// <summary>Forgets the starts of a group whose members will be assigned again.</summary>
     public void Forget(string group)
     {
-        foreach ((string, TopicPartition) key in _starts.Keys.Where(key => key.Group == group))
+        lock (_gate)
         {
-            _starts.TryRemove(key, out _);
+            foreach ((string, TopicPartition) key in _ofGroups.Keys.Where(key => key.Group == group))
+            {
+                _ofGroups.Remove(key);
+            }
         }
     }
 
-    public bool HasStarted(string group, TopicPartition partition, bool hasOffset) =>
-        _starts.TryGetValue((group, partition), out Start? start) && (hasOffset || start.HasFetched);
+    public bool HasStarted(string group, TopicPartition partition, bool hasOffset)
+    {
+        lock (_gate)
+        {
+            return _ofGroups.TryGetValue((group, partition), out PartitionReaders? readers)
+                && (hasOffset || !readers.IsStarting(group));
+        }
+    }
 
-    private sealed record Start(string Client, bool HasFetched);
+    private PartitionReaders ReadersOf(string client, TopicPartition partition) =>
+        CollectionsMarshal.GetValueRefOrAddDefault(_ofClients, (client, partition), out _) ??= new();
 }

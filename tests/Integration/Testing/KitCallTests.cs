@@ -112,7 +112,7 @@ public sealed class KitCallTests
     }
 
     [Fact]
-    public async Task Assigned_MemberLooksUpOtherOffsetsFirst_WaitsForItsPosition()
+    public async Task Assigned_SlowStartBesideAGroupWithTheSameClientId_WaitsForThePosition()
     {
         await using KafkaTestCluster kafka = await KafkaTestCluster.StartAsync();
         TestTopic orders = await kafka.AddTopicAsync("orders");
@@ -120,8 +120,19 @@ public sealed class KitCallTests
         kafka.StartService(async stopping =>
         {
             await using KafkaConsumer consumer =
-                kafka.CreateConsumer(new() { GroupId = "billing", OffsetReset = OffsetReset.Latest });
-            consumer.Subscribe(orders, new SlowStart());
+                kafka.CreateConsumer(new() { GroupId = "audit", ClientId = "shop" });
+            consumer.Subscribe(orders);
+            while (true)
+            {
+                using FetchedRecords fetched = await consumer.PollAsync(TimeSpan.FromSeconds(1), stopping);
+            }
+        });
+        await kafka.Group("audit").AssignedAsync();
+        kafka.StartService(async stopping =>
+        {
+            await using KafkaConsumer consumer = kafka.CreateConsumer(
+                new() { GroupId = "billing", ClientId = "shop", OffsetReset = OffsetReset.Latest });
+            consumer.Subscribe(orders, new SlowStart(orders));
             while (true)
             {
                 using FetchedRecords fetched = await consumer.PollAsync(TimeSpan.FromSeconds(1), stopping);
@@ -208,12 +219,14 @@ public sealed class KitCallTests
             (await Assert.ThrowsAsync<FaultSweepException>(() => FaultSweep.RunAsync(scenario, options))).Message;
     }
 
-    private sealed class SlowStart : IRebalanceListener
+    /// <summary>Looks up offsets, and makes the other group fetch, before its member has a position.</summary>
+    private sealed class SlowStart(TestTopic topic) : IRebalanceListener
     {
         public async ValueTask OnAssignedAsync(KafkaConsumer consumer, IReadOnlyList<TopicPartition> partitions)
         {
             await consumer.CommittedAsync(partitions);
             await consumer.EndOffsetsAsync(partitions);
+            await topic.ProduceAsync("early", "0");
             await Task.Delay(500);
         }
     }

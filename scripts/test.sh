@@ -2,7 +2,7 @@
 # Runs the default tier of the tests, which needs only the SDK and takes a few minutes: scripts/test.sh [OPTIONS]
 #   --all           all tests with all their seeds, the analyzers, the format and the linters
 #   --rest          the tests that the default tier leaves out, except the long ones; the analyzers, format and linters
-#   --long          what --all has beyond those two: the long tests, and the main simulations with all their seeds
+#   --long          what --all has beyond those two: the long tests, and the simulations with all their seeds
 #   --quick         only the fast unit tests and properties
 #   --filter TEXT   only the tests whose full name contains TEXT, of all tiers; a theory runs with all its arguments
 #   --seed N        the seed of the generated values and schedules, which is otherwise fixed
@@ -115,7 +115,7 @@ choose_tests() {
     *:quick) selection+=(-trait- Category=Slow) ;;
     Interop*:rest) selection+=(-trait- Category=Smoke -trait- Category=Long) ;; # all its tests are Slow
     *:rest) selection+=(-trait Category=Slow -trait- Category=Smoke -trait- Category=Long) ;;
-    Property:long) selection+=(-trait Category=Long -trait Category=Smoke) ;; # only these have seeds
+    Property:long) selection+=(-trait Category=Slow) ;; # the other tiers run these with fewer seeds
     *:long) selection+=(-trait Category=Long) ;;
   esac
   case $1 in

@@ -42,10 +42,10 @@ internal static class GeneratedValues
         string seed => (int)(Number(seed.Split(',')[0]) % MaxSeeds),
     };
 
-    /// <summary>Returns how many of a test's seeds or cases to run. The default tier takes a tenth, but only of a
-    /// test that another tier runs again with all of them.</summary>
+    /// <summary>Returns how many of a test's seeds or cases to run. The two tiers of .ci/run take a tenth, but only
+    /// of a test that scripts/check.sh long runs again with all of them.</summary>
     public static int Count(int all) =>
-        Environment.GetEnvironmentVariable("KRAFTSHARP_TEST_TIER") == "default"
+        Environment.GetEnvironmentVariable("KRAFTSHARP_TEST_TIER") is "default" or "rest"
         && TestContext.Current.Test?.Traits.GetValueOrDefault("Category")?.Contains("Slow") == true
             ? Math.Max(Math.Min(all, 2), all / 10)
             : all;

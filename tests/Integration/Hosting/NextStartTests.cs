@@ -12,6 +12,7 @@ namespace KRaftSharp.Tests.Integration.Hosting;
 
 /// <summary>A running node knows whether it would start, and a changed file leaves its settings usable.</summary>
 [Trait("Category", "Slow")]
+[Trait("Category", "Long")]
 public sealed class NextStartTests
 {
     private const string Code = "restart-would-fail";

@@ -10,6 +10,7 @@ namespace KRaftSharp.Tests.Integration.Records;
 
 /// <summary>A check that an outage has prevented does not count as passed.</summary>
 [Trait("Category", "Slow")]
+[Trait("Category", "Long")]
 public sealed class MissedCheckTests
 {
     [Fact]

@@ -7,6 +7,7 @@ namespace KRaftSharp.Tests.Integration.Tool;
 /// <summary>The output of <c>consume</c> for transactions, and its commits for a group.</summary>
 [Collection(ToolGroup.Name)]
 [Trait("Category", "Slow")]
+[Trait("Category", "Long")]
 public sealed class GroupReadingTests(ToolCluster cluster)
 {
     [Fact]

@@ -13,6 +13,7 @@ namespace KRaftSharp.Tests.Integration.Tool;
 /// <remarks>That broker stays the leader for an hour, and the commands have a timeout of an hour. So a command that
 /// waits for it either fails its test by the limit, or gives up the look and lacks its warning.</remarks>
 [Trait("Category", "Slow")]
+[Trait("Category", "Long")]
 public sealed class SilentLeaderTests
 {
     private const string Hour = "3600000";

@@ -4,6 +4,7 @@ namespace KRaftSharp.Tests.Interop.Docs;
 
 /// <summary>Follows the two procedures of docs/recover/mirror.md, each with two single nodes.</summary>
 [Trait("Category", "Waiting")]
+[Trait("Category", "Long")]
 public sealed class MirrorGuideTests(DevNodes ports) : IClassFixture<DevNodes>
 {
     private const string Functions = """

@@ -4,6 +4,7 @@ using KRaftSharp.Tests.Interop.Cluster;
 namespace KRaftSharp.Tests.Interop.Docs;
 
 /// <summary>Follows the pages for tasks. They expect a healthy cluster, so no other class shares this one.</summary>
+[Trait("Category", "Long")]
 public sealed partial class TaskGuideTests(ThreeNodes cluster) : IClassFixture<ThreeNodes>
 {
     private readonly GuideShell _shell = new(cluster);

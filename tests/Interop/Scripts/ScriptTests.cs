@@ -5,6 +5,7 @@ using KRaftSharp.Tests.Interop.Cluster;
 namespace KRaftSharp.Tests.Interop.Scripts;
 
 /// <summary>Runs the scripts and build files in a temporary copy of the repository.</summary>
+[Trait("Category", "Long")]
 public sealed class ScriptTests : IDisposable
 {
     private const string Setup = """
@@ -220,7 +221,7 @@ public sealed class ScriptTests : IDisposable
     [InlineData("--quick", "Unit -trait- Category=Slow\nProperty -trait- Category=Slow\n")]
     [InlineData("--filter OneTests.run", "Property -method *OneTests.run*\n")]
     [InlineData("--filter 'OneTests.Run(text: \"a b\")'", "Property -method *OneTests.Run*\n")]
-    [InlineData("--long --filter Run", "Property -method *Run* -trait Category=Long -trait Category=Smoke\n")]
+    [InlineData("--long --filter Run", "Property -method *Run* -trait Category=Slow\n")]
     [InlineData("--long --filter Linked", "Integration -method *Linked* -trait Category=Long\n")]
     [InlineData(
         "--rest --filter Run",

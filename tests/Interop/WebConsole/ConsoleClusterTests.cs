@@ -12,6 +12,7 @@ namespace KRaftSharp.Tests.Interop.WebConsole;
 
 /// <summary>Lists, groups, security, accessibility, and the failure of a node.</summary>
 [Collection(ThreeNodesGroup.Name)]
+[Trait("Category", "Long")]
 public sealed class ConsoleClusterTests(ThreeNodes cluster, ConsoleFixture console) : IClassFixture<ConsoleFixture>
 {
     private const string FirstRow = "main tbody tr:first-child";

@@ -5,6 +5,7 @@ using KRaftSharp.Tests.Interop.Cluster;
 namespace KRaftSharp.Tests.Interop.WebConsole;
 
 [Collection(ThreeNodesGroup.Name)]
+[Trait("Category", "Long")]
 public sealed class ConsoleMirrorTests(ConsoleFixture console) : IClassFixture<ConsoleFixture>
 {
     private const string Own = "unclean.leader.election.enable";

@@ -11,6 +11,7 @@ namespace KRaftSharp.Tests.Interop.WebConsole;
 
 /// <summary>An operator's pages say what is true now, and their actions report only what has happened.</summary>
 [Collection(ThreeNodesGroup.Name)]
+[Trait("Category", "Long")]
 public sealed class ConsoleOperationTests(ThreeNodes cluster, ConsoleFixture console) : IClassFixture<ConsoleFixture>
 {
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(1);

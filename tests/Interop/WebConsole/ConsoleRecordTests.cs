@@ -12,6 +12,7 @@ namespace KRaftSharp.Tests.Interop.WebConsole;
 /// <summary>Finding and repairing records: each message is true, and each record keeps its bytes and its place.
 /// </summary>
 [Collection(ThreeNodesGroup.Name)]
+[Trait("Category", "Long")]
 public sealed class ConsoleRecordTests(ThreeNodes cluster, ConsoleFixture console) : IClassFixture<ConsoleFixture>
 {
     private const string Keys = ".records td:nth-child(4)";

@@ -3,6 +3,7 @@ using KRaftSharp.Tests.Interop.Clients;
 namespace KRaftSharp.Tests.Interop.WebConsole;
 
 /// <summary>The console of a secure cluster: over HTTPS, behind a load balancer, and with a backup in S3.</summary>
+[Trait("Category", "Long")]
 public sealed class DeployedConsoleTests(DeployedConsole console) : IClassFixture<DeployedConsole>
 {
     [Fact]

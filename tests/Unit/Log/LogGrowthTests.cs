@@ -4,6 +4,7 @@ namespace KRaftSharp.Tests.Unit.Log;
 
 /// <summary>With ten times the history, a step costs the same, and a whole pass ten times as much.</summary>
 [Trait("Category", "Slow")]
+[Trait("Category", "Long")]
 public sealed class LogGrowthTests
 {
     private const int Same = 2;

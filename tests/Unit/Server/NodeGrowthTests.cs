@@ -9,6 +9,7 @@ namespace KRaftSharp.Tests.Unit.Server;
 /// <summary>Counts the work of a cluster at two sizes. All nodes run on the test's thread, so its allocations are
 /// theirs.</summary>
 [Trait("Category", "Slow")]
+[Trait("Category", "Long")]
 public sealed class NodeGrowthTests(ITestOutputHelper output)
 {
     private const double StepGrowth = 1.25;

@@ -11,6 +11,7 @@ namespace KRaftSharp.Tests.Unit.Schemas.Protobuf;
 /// <summary>Generated schemas and values, judged by Google.Protobuf and protoc. KRAFTSHARP_SEED selects others.
 /// </summary>
 [Trait("Category", "Slow")]
+[Trait("Category", "Long")]
 public sealed partial class ProtobufPropertyTests(GeneratedClasses classes)
     : IClassFixture<GeneratedClasses>, IDisposable
 {

@@ -71,8 +71,11 @@ internal sealed class CoordinatorLink(
     {
         TimeSpan timeout = LeaveTimeout(cluster.Options);
         long deadlineMs = Limited(cluster.Runtime.NowMs + (long)timeout.TotalMilliseconds);
-        Task sent = SendAcrossMoveAsync(request, versions, timeout, deadlineMs, cancellation);
-        await cluster.WithinAsync(sent, deadlineMs, address: null, cancellation).Settled();
+        await cluster.WithinAsync(SendQuietlyAsync(), deadlineMs, address: null, cancellation).Settled();
+
+        // It can outlast the wait, and nobody would then observe its exception.
+        async Task SendQuietlyAsync() =>
+            await SendAcrossMoveAsync(request, versions, timeout, deadlineMs, cancellation).Settled();
     }
 
     /// <summary>Sends a request without retries.</summary>

@@ -45,21 +45,20 @@ internal sealed class ClientRequests(KafkaTestCluster cluster)
         }
 
         cluster.Faults.Seen.Note(request);
-        Starts.NoteFetch(request);
+        Starts.NoteArrival(request);
         return cluster.Services.PassAsync(request, () => Sweep?.Invoke(request, ServeAsync) ?? ServeAsync());
 
-        ValueTask<IApiMessage?> ServeAsync() => message is OffsetFetchRequest asked
-            ? NoteStartAsync(request, asked, faults.InterceptAsync(request))
+        ValueTask<IApiMessage?> ServeAsync() => message is OffsetFetchRequest or ListOffsetsRequest
+            ? NoteStartAsync(request, faults.InterceptAsync(request))
             : faults.InterceptAsync(request);
     }
 
-    private async ValueTask<IApiMessage?> NoteStartAsync(
-        ClientRequest request, OffsetFetchRequest asked, ValueTask<IApiMessage?> handling)
+    private async ValueTask<IApiMessage?> NoteStartAsync(ClientRequest request, ValueTask<IApiMessage?> handling)
     {
         IApiMessage? response = await handling;
         if (FaultInterceptor.IsSuccess(response))
         {
-            Starts.NoteOffsetFetch(request, asked);
+            Starts.NoteResponse(request);
         }
 
         return response;

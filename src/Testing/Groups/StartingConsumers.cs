@@ -1,67 +1,63 @@
-using System.Runtime.InteropServices;
 using KRaftSharp.Client;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Server.Faults;
 
 namespace KRaftSharp.Testing.Groups;
 
-/// <summary>Follows a consumer from its assignment to the offset at which it starts. Thread-safe.</summary>
+/// <summary>Follows a consumer's requests from its assignment to the offset at which it starts. Thread-safe.</summary>
 /// <remarks>A group is stable before its members have run their callbacks. And a member without a committed offset
 /// that starts at the end would miss a record that is written before it has looked that end up. A member can look up
-/// offsets for other reasons too, so only its first fetch shows that it has a position.</remarks>
+/// offsets for other reasons too, so only a fetch shows that it has a position.</remarks>
 internal sealed class StartingConsumers
 {
     private readonly Lock _gate = new();
-    private readonly Dictionary<(string Client, TopicPartition Partition), PartitionReaders> _ofClients = [];
-    private readonly Dictionary<(string Group, TopicPartition Partition), PartitionReaders> _ofGroups = [];
+    private readonly GroupStarts _starts = new();
 
-    /// <summary>Notes a request for committed offsets after its response is ready.</summary>
-    public void NoteOffsetFetch(ClientRequest request, OffsetFetchRequest fetch)
+    /// <summary>Notes a join or a fetch as it arrives.</summary>
+    public void NoteArrival(ClientRequest request)
     {
-        var asked = fetch.Groups.SelectMany(group => (group.Topics ?? []).Select(
-            topic => (group.GroupId, request.PartitionOf(topic.Name, topic.TopicId, 0).Topic, topic.PartitionIndexes)))
-            .Concat((fetch.Topics ?? []).Select(topic => (fetch.GroupId, topic.Name, topic.PartitionIndexes)));
         lock (_gate)
         {
-            foreach ((string group, string topic, List<int> indexes) in asked)
+            if (request is { Traffic: Traffic.Joins, Group: { } group })
             {
-                foreach (TopicPartition partition in indexes.Select(index => new TopicPartition(topic, index)))
-                {
-                    PartitionReaders readers = ReadersOf(request.ClientId, partition);
-                    readers.Expect(group);
-                    _ofGroups[(group, partition)] = readers;
-                }
+                _starts.OnJoin(group);
+            }
+            else if (request.Message is FetchRequest fetch)
+            {
+                var named = request.Partitions.Select(one => new TopicPartition(one.Topic, one.Partition));
+                var removed =
+                    from topic in fetch.ForgottenTopicsData
+                    from index in topic.Partitions
+                    select new TopicPartition(request.PartitionOf(topic.Topic, topic.TopicId, index).Topic, index);
+                _starts.OnFetch(
+                    request.ClientId, request.Context.Connection, named, fetch.SessionEpoch > 0 ? removed : null);
             }
         }
     }
 
-    /// <summary>Notes the partitions that a request fetches, as it arrives.</summary>
-    public void NoteFetch(ClientRequest request)
+    /// <summary>Notes a request for offsets after its response is ready.</summary>
+    public void NoteResponse(ClientRequest request)
     {
-        if (request.Traffic != Traffic.Reads)
-        {
-            return;
-        }
-
         lock (_gate)
         {
-            foreach (var fetched in request.Partitions)
+            if (request.Message is OffsetFetchRequest fetch)
             {
-                ReadersOf(request.ClientId, new(fetched.Topic, fetched.Partition))
-                    .NoteFetch(request.Context.Connection);
+                NoteAsked(request, fetch);
+            }
+            else if (request.Message is ListOffsetsRequest list)
+            {
+                list.Topics.ForEach(topic => topic.Partitions.ForEach(
+                    one => _starts.OnLookedUp(request.ClientId, new(topic.Name, one.PartitionIndex))));
             }
         }
     }
 
-    /// <summary>Forgets the starts of a group whose members will be assigned again.</summary>
+    /// <inheritdoc cref="GroupStarts.Forget"/>
     public void Forget(string group)
     {
         lock (_gate)
         {
-            foreach ((string, TopicPartition) key in _ofGroups.Keys.Where(key => key.Group == group))
-            {
-                _ofGroups.Remove(key);
-            }
+            _starts.Forget(group);
         }
     }
 
@@ -69,11 +65,18 @@ internal sealed class StartingConsumers
     {
         lock (_gate)
         {
-            return _ofGroups.TryGetValue((group, partition), out PartitionReaders? readers)
-                && (hasOffset || !readers.IsStarting(group));
+            return _starts.HasStarted(group, partition, hasOffset);
         }
     }
 
-    private PartitionReaders ReadersOf(string client, TopicPartition partition) =>
-        CollectionsMarshal.GetValueRefOrAddDefault(_ofClients, (client, partition), out _) ??= new();
+    private void NoteAsked(ClientRequest request, OffsetFetchRequest fetch)
+    {
+        var asked = fetch.Groups.SelectMany(group => (group.Topics ?? []).Select(
+            topic => (group.GroupId, request.PartitionOf(topic.Name, topic.TopicId, 0).Topic, topic.PartitionIndexes)))
+            .Concat((fetch.Topics ?? []).Select(topic => (fetch.GroupId, topic.Name, topic.PartitionIndexes)));
+        foreach ((string group, string topic, List<int> indexes) in asked)
+        {
+            indexes.ForEach(index => _starts.OnAsked(request.ClientId, new(topic, index), group));
+        }
+    }
 }

@@ -1,0 +1,104 @@
+using KRaftSharp.Broker.Network;
+using KRaftSharp.Client;
+using KRaftSharp.Testing.Groups;
+
+namespace KRaftSharp.Tests.Integration.Testing;
+
+public sealed class GroupStartsTests
+{
+    private const string ClientId = "rdkafka";
+    private const string Group = "billing";
+    private static readonly TopicPartition Orders = new("orders", 0);
+
+    private readonly GroupStarts _starts = new();
+    private readonly ConnectionContext _first = new(1, "PLAINTEXT", ListenerKind.Broker, "host");
+    private readonly ConnectionContext _second = new(2, "PLAINTEXT", ListenerKind.Broker, "host");
+
+    private bool HasStarted => _starts.HasStarted(Group, Orders, hasOffset: false);
+
+    [Fact]
+    public void Fetch_BeforeTheLookup_IsNoStart()
+    {
+        _starts.OnAsked(ClientId, Orders, Group);
+
+        Fetch(_first);
+
+        Assert.False(HasStarted);
+        Assert.True(_starts.HasStarted(Group, Orders, hasOffset: true));
+    }
+
+    [Fact]
+    public void Fetch_OfAConsumerThatReadBefore_IsNoStart()
+    {
+        Fetch(_first);
+
+        Start(_first);
+        Assert.False(HasStarted);
+
+        Fetch(_second);
+        Assert.True(HasStarted);
+    }
+
+    [Fact]
+    public void Join_OfASuccessor_WaitsForItsFetch()
+    {
+        Start(_first);
+
+        _starts.OnJoin(Group);
+        Assert.False(HasStarted);
+
+        Fetch(_second);
+        Assert.True(HasStarted);
+    }
+
+    [Fact]
+    public void Asked_ByAnotherMember_WaitsForAFetchOfTheOwnersSession()
+    {
+        Start(_first);
+
+        _starts.OnAsked(ClientId, Orders, Group);
+        Assert.False(HasStarted);
+
+        _starts.OnFetch(ClientId, _first, named: [], removed: []);
+        Assert.True(HasStarted);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Fetch_WithoutThePartition_IsNoStart(bool isInSession)
+    {
+        Start(_first);
+        _starts.OnJoin(Group);
+
+        _starts.OnFetch(ClientId, _first, named: [], isInSession ? [Orders] : null);
+
+        Assert.False(HasStarted);
+    }
+
+    [Fact]
+    public void Forget_MemberKeepsItsConnection_NeedsAllStepsAgain()
+    {
+        Start(_first);
+
+        _starts.Forget(Group);
+        _starts.OnLookedUp(ClientId, Orders);
+        Assert.False(_starts.HasStarted(Group, Orders, hasOffset: true));
+
+        _starts.OnAsked(ClientId, Orders, Group);
+        Fetch(_first);
+        Assert.False(HasStarted);
+
+        Start(_first);
+        Assert.True(HasStarted);
+    }
+
+    private void Fetch(ConnectionContext connection) => _starts.OnFetch(ClientId, connection, [Orders], removed: null);
+
+    private void Start(ConnectionContext connection)
+    {
+        _starts.OnAsked(ClientId, Orders, Group);
+        _starts.OnLookedUp(ClientId, Orders);
+        Fetch(connection);
+    }
+}

@@ -25,9 +25,9 @@ internal sealed class GroupStarts
             groups.Add(group, start);
         }
 
-        // The lookup stays, because a member of our client also asks for the partitions of the other members.
-        start.HasAsked = true;
-        start.HasFetched = false;
+        // A member of our client also asks for the partitions of the other members, which then repeat no lookup.
+        start.HasLookedUp &= !start.IsAfterJoin;
+        (start.HasAsked, start.HasFetched, start.IsAfterJoin) = (true, false, false);
     }
 
     public void OnLookedUp(string client, TopicPartition partition)
@@ -53,9 +53,17 @@ internal sealed class GroupStarts
         }
     }
 
-    /// <summary>A member that joins can be the successor of one that had started. A member that keeps its partitions
-    /// shows that with its next fetch.</summary>
     public void OnJoin(string group)
+    {
+        foreach (Start start in StartsOf(group))
+        {
+            start.IsAfterJoin = true;
+        }
+    }
+
+    /// <summary>The start of a member must not count for its successor. A member that stays shows that with its next
+    /// fetch.</summary>
+    public void OnLeave(string group)
     {
         foreach (Start start in StartsOf(group))
         {
@@ -86,6 +94,9 @@ internal sealed class GroupStarts
     {
         /// <summary>The connections that cannot belong to the group.</summary>
         public HashSet<ConnectionContext> Strangers => strangers;
+
+        /// <summary>True from a join until the next request for the committed offset.</summary>
+        public bool IsAfterJoin { get; set; }
 
         public bool HasAsked { get; set; }
 

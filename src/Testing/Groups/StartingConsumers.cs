@@ -13,24 +13,25 @@ internal sealed class StartingConsumers
     private readonly Lock _gate = new();
     private readonly GroupStarts _starts = new();
 
-    /// <summary>Notes a join or a fetch as it arrives.</summary>
+    /// <summary>Notes a join, a leave or a fetch as it arrives.</summary>
     public void NoteArrival(ClientRequest request)
     {
         lock (_gate)
         {
-            if (request is { Traffic: Traffic.Joins, Group: { } group })
+            switch (request)
             {
-                _starts.OnJoin(group);
-            }
-            else if (request.Message is FetchRequest fetch)
-            {
-                var named = request.Partitions.Select(one => new TopicPartition(one.Topic, one.Partition));
-                var removed =
-                    from topic in fetch.ForgottenTopicsData
-                    from index in topic.Partitions
-                    select new TopicPartition(request.PartitionOf(topic.Topic, topic.TopicId, index).Topic, index);
-                _starts.OnFetch(
-                    request.ClientId, request.Context.Connection, named, fetch.SessionEpoch > 0 ? removed : null);
+                case { Traffic: Traffic.Joins, Group: { } group }:
+                    _starts.OnJoin(group);
+                    break;
+                case { Message: LeaveGroupRequest leave }:
+                    _starts.OnLeave(leave.GroupId);
+                    break;
+                case { Message: ConsumerGroupHeartbeatRequest { MemberEpoch: < 0 } leave }:
+                    _starts.OnLeave(leave.GroupId);
+                    break;
+                case { Message: FetchRequest fetch }:
+                    NoteFetch(request, fetch);
+                    break;
             }
         }
     }
@@ -67,6 +68,16 @@ internal sealed class StartingConsumers
         {
             return _starts.HasStarted(group, partition, hasOffset);
         }
+    }
+
+    private void NoteFetch(ClientRequest request, FetchRequest fetch)
+    {
+        var named = request.Partitions.Select(one => new TopicPartition(one.Topic, one.Partition));
+        var removed =
+            from topic in fetch.ForgottenTopicsData
+            from index in topic.Partitions
+            select new TopicPartition(request.PartitionOf(topic.Topic, topic.TopicId, index).Topic, index);
+        _starts.OnFetch(request.ClientId, request.Context.Connection, named, fetch.SessionEpoch > 0 ? removed : null);
     }
 
     private void NoteAsked(ClientRequest request, OffsetFetchRequest fetch)

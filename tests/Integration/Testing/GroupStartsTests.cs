@@ -40,13 +40,31 @@ public sealed class GroupStartsTests
     }
 
     [Fact]
-    public void Join_OfASuccessor_WaitsForItsFetch()
+    public void Leave_OfAMember_WaitsForTheFetchOfItsSuccessor()
+    {
+        Start(_first);
+
+        _starts.OnLeave(Group);
+        Assert.False(HasStarted);
+
+        Fetch(_second);
+        Assert.True(HasStarted);
+    }
+
+    [Fact]
+    public void Join_OfAMember_NeedsANewLookupOnlyAfterTheFirstRequestForTheOffset()
     {
         Start(_first);
 
         _starts.OnJoin(Group);
+        Assert.True(HasStarted);
+
+        _starts.OnAsked(ClientId, Orders, Group);
+        Fetch(_second);
         Assert.False(HasStarted);
 
+        _starts.OnLookedUp(ClientId, Orders);
+        _starts.OnAsked(ClientId, Orders, Group);
         Fetch(_second);
         Assert.True(HasStarted);
     }
@@ -69,7 +87,7 @@ public sealed class GroupStartsTests
     public void Fetch_WithoutThePartition_IsNoStart(bool isInSession)
     {
         Start(_first);
-        _starts.OnJoin(Group);
+        _starts.OnLeave(Group);
 
         _starts.OnFetch(ClientId, _first, named: [], isInSession ? [Orders] : null);
 

@@ -10,6 +10,9 @@ namespace KRaftSharp.Tests.Integration.Testing;
 [Trait("Category", "Slow")]
 public sealed class KitCallTests
 {
+    private static readonly ConsumerOptions FromTheEnd =
+        new() { GroupId = "billing", ClientId = "shop", OffsetReset = OffsetReset.Latest, EnableAutoCommit = false };
+
     [Fact]
     public async Task Record_OfAnyBytes_IsReadAsItWasWritten()
     {
@@ -116,34 +119,33 @@ public sealed class KitCallTests
     {
         await using KafkaTestCluster kafka = await KafkaTestCluster.StartAsync();
         TestTopic orders = await kafka.AddTopicAsync("orders");
-        TaskCompletionSource received = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        kafka.StartService(async stopping =>
-        {
-            await using KafkaConsumer consumer =
-                kafka.CreateConsumer(new() { GroupId = "audit", ClientId = "shop" });
-            consumer.Subscribe(orders);
-            while (true)
-            {
-                using FetchedRecords fetched = await consumer.PollAsync(TimeSpan.FromSeconds(1), stopping);
-            }
-        });
+        await using KafkaConsumer other = kafka.CreateConsumer(FromTheEnd with { GroupId = "audit" });
+        await using KafkaConsumer member = kafka.CreateConsumer(FromTheEnd);
+        other.Subscribe(orders);
+        Task reading = ReadUntilLastAsync(other);
         await kafka.Group("audit").AssignedAsync();
-        kafka.StartService(async stopping =>
+
+        member.Subscribe(orders, new SlowStart(orders));
+
+        await AssertReadsAfterTheWaitAsync(kafka, orders, member);
+        await reading;
+    }
+
+    [Theory]
+    [InlineData(GroupProtocol.Classic)]
+    [InlineData(GroupProtocol.Consumer)]
+    public async Task Assigned_MemberRestartsWithoutOffsets_WaitsForTheNewPosition(GroupProtocol protocol)
+    {
+        await using KafkaTestCluster kafka = await KafkaTestCluster.StartAsync();
+        TestTopic orders = await kafka.AddTopicAsync("orders");
+        kafka.Faults.Delay(ApiKey.OffsetFetch, TimeSpan.FromMilliseconds(300));
+        for (int life = 0; life < 2; life++)
         {
-            await using KafkaConsumer consumer = kafka.CreateConsumer(
-                new() { GroupId = "billing", ClientId = "shop", OffsetReset = OffsetReset.Latest });
-            consumer.Subscribe(orders, new SlowStart(orders));
-            while (true)
-            {
-                using FetchedRecords fetched = await consumer.PollAsync(TimeSpan.FromSeconds(1), stopping);
-                _ = fetched.Partitions.Count > 0 && received.TrySetResult();
-            }
-        });
+            await using KafkaConsumer member = kafka.CreateConsumer(FromTheEnd with { GroupProtocol = protocol });
+            member.Subscribe(orders);
 
-        await kafka.Group("billing").AssignedAsync();
-        await orders.ProduceAsync("a", "1");
-
-        await received.Task.WaitAsync(Wait.Timeout, TestContext.Current.CancellationToken);
+            await AssertReadsAfterTheWaitAsync(kafka, orders, member);
+        }
     }
 
     [Fact]
@@ -217,6 +219,25 @@ public sealed class KitCallTests
 
         static async Task<string> FailureOfAsync(Func<KafkaTestCluster, Task> scenario, FaultSweepOptions options) =>
             (await Assert.ThrowsAsync<FaultSweepException>(() => FaultSweep.RunAsync(scenario, options))).Message;
+    }
+
+    private static async Task AssertReadsAfterTheWaitAsync(
+        KafkaTestCluster kafka, TestTopic topic, KafkaConsumer member)
+    {
+        Task reading = ReadUntilLastAsync(member);
+        await kafka.Group("billing").AssignedAsync();
+        await topic.ProduceAsync("last", "1");
+        await reading;
+    }
+
+    private static async Task ReadUntilLastAsync(KafkaConsumer consumer)
+    {
+        using CancellationTokenSource limit = new(Wait.Timeout);
+        for (bool isRead = false; !isRead;)
+        {
+            using FetchedRecords fetched = await consumer.PollAsync(TimeSpan.FromSeconds(1), limit.Token);
+            isRead = fetched.ToRecords().Any(record => record.Key?.Span.SequenceEqual("last"u8) == true);
+        }
     }
 
     /// <summary>Looks up offsets, and makes the other group fetch, before its member has a position.</summary>

@@ -224,8 +224,8 @@ public sealed class TestGroup
             () => Task.FromResult(
                 standing.Group!.Type is GroupType.Share or GroupType.Streams
                 || Stopwatch.GetElapsedTime(begun) > StartPatience
-                || standing.Partitions.All(
-                    one => _cluster.Requests.Starts.HasStarted(Id, one.Partition, one.Committed is not null))),
+                || standing.Partitions.All(one =>
+                    _cluster.Requests.Starts.HasStarted(standing.Group, one.Partition, one.Committed is not null))),
             limit);
         return standing;
     }

@@ -28,6 +28,7 @@ internal sealed class GroupStarts
         // A member of our client also asks for the partitions of the other members, which then repeat no lookup.
         start.HasLookedUp &= !start.IsAfterJoin;
         (start.HasAsked, start.HasFetched, start.IsAfterJoin) = (true, false, false);
+        start.Owner = null;
     }
 
     public void OnLookedUp(string client, TopicPartition partition)
@@ -80,9 +81,11 @@ internal sealed class GroupStarts
         }
     }
 
-    public bool HasStarted(string group, TopicPartition partition, bool hasOffset) => _starts
+    /// <param name="owner">The member that has the partition. A start counts only for the first owner that it is
+    /// checked for, because the group is stable before the next owner sends a request.</param>
+    public bool HasStarted(string group, TopicPartition partition, string? owner, bool hasOffset) => _starts
         .Where(one => one.Key.Partition == partition).Select(one => one.Value.GetValueOrDefault(group))
-        .Any(start => start is { HasAsked: true } && (hasOffset || start.HasFetched));
+        .Any(start => start is { HasAsked: true } && (hasOffset || start.IsCompleteFor(owner)));
 
     private IEnumerable<Start> StartsOf(string client, TopicPartition partition) =>
         _starts.GetValueOrDefault((client, partition))?.Values ?? Enumerable.Empty<Start>();
@@ -103,5 +106,13 @@ internal sealed class GroupStarts
         public bool HasLookedUp { get; set; }
 
         public bool HasFetched { get; set; }
+
+        public string? Owner { get; set; }
+
+        public bool IsCompleteFor(string? owner)
+        {
+            Owner ??= HasFetched ? owner : null;
+            return HasFetched && Owner == owner;
+        }
     }
 }

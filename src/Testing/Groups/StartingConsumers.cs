@@ -1,4 +1,5 @@
 using KRaftSharp.Client;
+using KRaftSharp.Client.Admin;
 using KRaftSharp.Protocol.Messages;
 using KRaftSharp.Server.Faults;
 
@@ -62,11 +63,12 @@ internal sealed class StartingConsumers
         }
     }
 
-    public bool HasStarted(string group, TopicPartition partition, bool hasOffset)
+    public bool HasStarted(GroupDescription group, TopicPartition partition, bool hasOffset)
     {
+        string? owner = group.Members.FirstOrDefault(member => member.Assignment.Contains(partition))?.Id;
         lock (_gate)
         {
-            return _starts.HasStarted(group, partition, hasOffset);
+            return _starts.HasStarted(group.Id, partition, owner, hasOffset);
         }
     }
 

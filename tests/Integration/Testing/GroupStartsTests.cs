@@ -14,7 +14,7 @@ public sealed class GroupStartsTests
     private readonly ConnectionContext _first = new(1, "PLAINTEXT", ListenerKind.Broker, "host");
     private readonly ConnectionContext _second = new(2, "PLAINTEXT", ListenerKind.Broker, "host");
 
-    private bool HasStarted => _starts.HasStarted(Group, Orders, hasOffset: false);
+    private bool HasStarted => _starts.HasStarted(Group, Orders, "member", hasOffset: false);
 
     [Fact]
     public void Fetch_BeforeTheLookup_IsNoStart()
@@ -24,7 +24,7 @@ public sealed class GroupStartsTests
         Fetch(_first);
 
         Assert.False(HasStarted);
-        Assert.True(_starts.HasStarted(Group, Orders, hasOffset: true));
+        Assert.True(_starts.HasStarted(Group, Orders, "member", hasOffset: true));
     }
 
     [Fact]
@@ -70,6 +70,18 @@ public sealed class GroupStartsTests
     }
 
     [Fact]
+    public void HasStarted_PartitionHasMoved_WaitsForTheNewOwner()
+    {
+        Start(_first);
+        Assert.True(HasStarted);
+
+        Assert.False(_starts.HasStarted(Group, Orders, "other", hasOffset: false));
+
+        Start(_second);
+        Assert.True(_starts.HasStarted(Group, Orders, "other", hasOffset: false));
+    }
+
+    [Fact]
     public void Asked_ByAnotherMember_WaitsForAFetchOfTheOwnersSession()
     {
         Start(_first);
@@ -101,7 +113,7 @@ public sealed class GroupStartsTests
 
         _starts.Forget(Group);
         _starts.OnLookedUp(ClientId, Orders);
-        Assert.False(_starts.HasStarted(Group, Orders, hasOffset: true));
+        Assert.False(_starts.HasStarted(Group, Orders, "member", hasOffset: true));
 
         _starts.OnAsked(ClientId, Orders, Group);
         Fetch(_first);

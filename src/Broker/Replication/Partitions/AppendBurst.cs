@@ -30,7 +30,7 @@ internal sealed class AppendBurst
     }
 
     /// <summary>Dequeues appends and rejects those that cannot be written. Returns false if none remain.</summary>
-    public bool Collect(bool mayBeReplaced, long nowMs)
+    public bool Collect(bool mayBeReplaced, RejectedBatches rejected, long nowMs)
     {
         long bytes = 0;
         while (_queued!.TryDequeue(out Entry entry))
@@ -45,7 +45,7 @@ internal sealed class AppendBurst
             }
 
             using WakeScope wakes = entry.Wakes;
-            append.Operation.CompleteAppend(append, error, wakes);
+            append.Operation.CompleteAppend(append, rejected.Excuse(append, error, nowMs), wakes);
         }
 
         return _appends.Count > 0;
@@ -73,18 +73,19 @@ internal sealed class AppendBurst
     }
 
     /// <summary>Completes the appends, or lets them wait.</summary>
-    public void Finish(WaitingAppends waiting)
+    public void Finish(WaitingAppends waiting, RejectedBatches rejected, long nowMs)
     {
         for (int i = 0; i < _appends.Count; i++)
         {
             using WakeScope wakes = _appends[i].Wakes;
             PartitionAppend append = _appends[i].Append;
             int bytes = append.ToLeaderAppend().Records.Length;
+            ErrorCode error = rejected.Excuse(append, _results[i].Error, nowMs);
             append.Appended(_results[i]);
             if (!_results[i].IsSuccess)
             {
                 append.Partition.Traffic.ProduceFailed();
-                append.Operation.CompleteAppend(append, _results[i].Error, wakes);
+                append.Operation.CompleteAppend(append, error, wakes);
             }
             else
             {

@@ -278,7 +278,7 @@ public sealed partial class Partition
             _waiting.FailAll(ErrorCode.NotLeaderOrFollower, failed);
         }
 
-        if (!_burst.Collect(mayBeReplaced, nowMs))
+        if (!_burst.Collect(mayBeReplaced, _services.Rejected, nowMs))
         {
             return;
         }
@@ -291,7 +291,7 @@ public sealed partial class Partition
         }
 
         OnWritten();
-        _burst.Finish(_waiting);
+        _burst.Finish(_waiting, _services.Rejected, nowMs);
         SubmitProposal(_waiting.ProposeForAcksOne());
     }
 

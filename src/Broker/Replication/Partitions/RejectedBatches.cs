@@ -38,9 +38,10 @@ internal sealed class RejectedBatches
                 _rejections.Clear();
             }
 
+            Rejection latest = new(batch.BaseSequence, nowMs, nowMs + KeepMs, batch.BaseSequence, error);
             _rejections[sender] = Find(sender, nowMs) is { } earlier && earlier.Sequence < batch.BaseSequence
-                ? earlier with { EndMs = nowMs + KeepMs }
-                : new Rejection(batch.BaseSequence, nowMs, nowMs + KeepMs);
+                ? latest with { Sequence = earlier.Sequence, AtMs = earlier.AtMs }
+                : latest;
             Volatile.Write(ref _lastEndMs, nowMs + KeepMs);
         }
     }
@@ -57,9 +58,7 @@ internal sealed class RejectedBatches
             return false;
         }
 
-        (string topic, int index) = partition.TopicPartition;
-        Sender byName = new(topic, index, batch.ProducerId, batch.ProducerEpoch);
-        Sender byId = byName with { Topic = partition.TopicId.ToString() };
+        (Sender byName, Sender byId) = SendersOf(partition, batch);
         lock (_lock)
         {
             if (Awaited(byName) < batch.BaseSequence || Awaited(byId) < batch.BaseSequence)
@@ -78,6 +77,42 @@ internal sealed class RejectedBatches
             Find(sender, nowMs) is { } found && !(found.AtMs < partition.Log.SkippedAtMs) ? found.Sequence : null;
     }
 
+    /// <summary>Returns the error for a response. A batch that is out of order and follows a rejected one gets the
+    /// error of that one, as if its cause had lasted a moment longer.</summary>
+    /// <remarks>After OUT_OF_ORDER_SEQUENCE_NUMBER, librdkafka begins a new epoch in all partitions, and so doubles
+    /// each batch that is written but not acknowledged. A batch that comes again without the rejected one does get that
+    /// error, because its producer has given up on the other.</remarks>
+    public ErrorCode Excuse(PartitionAppend append, ErrorCode error, long nowMs)
+    {
+        if (error != ErrorCode.OutOfOrderSequenceNumber
+            || !HasSequence(append.ToLeaderAppend().Records.Span, out RecordBatchView batch))
+        {
+            return error;
+        }
+
+        (Sender byName, Sender byId) = SendersOf(append.Partition, batch);
+        lock (_lock)
+        {
+            foreach (Sender sender in (ReadOnlySpan<Sender>)[byName, byId])
+            {
+                if (Find(sender, nowMs) is { } found && found.LatestSequence < batch.BaseSequence)
+                {
+                    _rejections[sender] = found with { LatestSequence = batch.BaseSequence };
+                    return found.LatestError;
+                }
+            }
+        }
+
+        return error;
+    }
+
+    private static (Sender ByName, Sender ById) SendersOf(Partition partition, in RecordBatchView batch)
+    {
+        (string topic, int index) = partition.TopicPartition;
+        Sender byName = new(topic, index, batch.ProducerId, batch.ProducerEpoch);
+        return (byName, byName with { Topic = partition.TopicId.ToString() });
+    }
+
     // Only clients number their batches. A transaction marker also has a producer id and an epoch, but it is no part of
     // that producer's order: it must neither hold back the next transaction, nor end the wait for a rejected batch.
     private static bool HasSequence(ReadOnlySpan<byte> records, out RecordBatchView batch) =>
@@ -88,5 +123,7 @@ internal sealed class RejectedBatches
 
     private sealed record Sender(string Topic, int Partition, long ProducerId, short Epoch);
 
-    private sealed record Rejection(int Sequence, long AtMs, long EndMs);
+    /// <summary>The lowest of a sender's rejected sequences with its time, and the one that was rejected last.
+    /// </summary>
+    private sealed record Rejection(int Sequence, long AtMs, long EndMs, int LatestSequence, ErrorCode LatestError);
 }

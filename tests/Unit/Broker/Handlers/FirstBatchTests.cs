@@ -14,7 +14,7 @@ public sealed class FirstBatchTests
         Assert.Equal(ErrorCode.UnknownTopicOrPartition, Send(sequence: 0));
         _cluster.WithOrders();
 
-        AssertOnlyInOrder(node: 1);
+        AssertOnlyInOrder(node: 1, ErrorCode.UnknownTopicOrPartition);
     }
 
     [Fact]
@@ -33,7 +33,7 @@ public sealed class FirstBatchTests
         _cluster.ResumeReplication(1, isMetadata: true);
         _cluster.Advance(1000);
 
-        AssertOnlyInOrder(node: 1);
+        AssertOnlyInOrder(node: 1, ErrorCode.UnknownTopicId);
     }
 
     [Fact]
@@ -44,7 +44,7 @@ public sealed class FirstBatchTests
         _cluster.Fence(1);
         _cluster.Advance(1000);
 
-        AssertOnlyInOrder(node: 2);
+        AssertOnlyInOrder(node: 2, ErrorCode.NotLeaderOrFollower);
     }
 
     [Fact]
@@ -55,7 +55,7 @@ public sealed class FirstBatchTests
         _cluster.Run(() => _cluster.Nodes[3].SetOperatorFence(false));
         _cluster.Advance(5000);
 
-        AssertOnlyInOrder(node: 1);
+        AssertOnlyInOrder(node: 1, ErrorCode.NotEnoughReplicas);
     }
 
     [Fact]
@@ -103,11 +103,11 @@ public sealed class FirstBatchTests
     private static byte[] Batch(int sequence, short epoch = 0) =>
         Orders.Batch(1, new() { ProducerId = 7, ProducerEpoch = epoch, BaseSequence = sequence });
 
-    private void AssertOnlyInOrder(int node)
+    private void AssertOnlyInOrder(int node, ErrorCode ofTheFirst)
     {
-        ErrorCode[] results = [Send(1, node), Send(0, node), Send(1, node)];
+        ErrorCode[] results = [Send(1, node), Send(1, node), Send(0, node), Send(1, node)];
 
-        Assert.Equal([ErrorCode.OutOfOrderSequenceNumber, ErrorCode.None, ErrorCode.None], results);
+        Assert.Equal([ofTheFirst, ErrorCode.OutOfOrderSequenceNumber, ErrorCode.None, ErrorCode.None], results);
     }
 
     private ErrorCode Send(int sequence, int node = 1) =>

@@ -77,7 +77,7 @@ public sealed class BrokerCallTests
         _cluster.Fence(1);
         Assert.Equal(ErrorCode.None, Mark(Orders.Name, node: 2));
 
-        Assert.Equal(ErrorCode.OutOfOrderSequenceNumber, Produce(sequence: 1, node: 2));
+        Assert.Equal(ErrorCode.NotLeaderOrFollower, Produce(sequence: 1, node: 2));
         Assert.Equal(ErrorCode.None, Produce(sequence: 0, node: 2));
     }
 

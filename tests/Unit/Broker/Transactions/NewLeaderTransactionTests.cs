@@ -38,7 +38,7 @@ public sealed class NewLeaderTransactionTests
         _cluster.Advance(1000);
 
         Assert.Equal(ErrorCode.NotLeaderOrFollower, ErrorOf(early!));
-        Assert.Equal(ErrorCode.OutOfOrderSequenceNumber, ErrorOf(Produce(1, version)));
+        Assert.Equal(ErrorCode.NotLeaderOrFollower, ErrorOf(Produce(1, version)));
         Assert.Equal(ErrorCode.None, ErrorOf(Produce(0, version)));
         Assert.Equal(ErrorCode.None, ErrorOf(Produce(1, version)));
     }

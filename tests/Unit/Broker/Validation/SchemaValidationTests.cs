@@ -357,7 +357,7 @@ public sealed class SchemaValidationTests
         PartitionResult waiting = Send(first);
         Assert.Equal(ErrorCode.NotEnoughReplicas, waiting.ErrorCode);
         Assert.Contains("_schemas: it has no leader", waiting.ErrorMessage);
-        Assert.Equal(ErrorCode.OutOfOrderSequenceNumber, Send(second).ErrorCode);
+        Assert.Equal(ErrorCode.NotEnoughReplicas, Send(second).ErrorCode);
         _cluster.Run(() => _cluster.Nodes[3].SetOperatorFence(false));
         _cluster.Advance(5000);
         Assert.Equal([2, 3], [Send(first).BaseOffset, Send(second).BaseOffset]);

@@ -75,7 +75,11 @@ internal sealed class ChainSite
             return;
         }
 
-        long offset = user.Rng.Below((int)log.HighWatermark);
+        // The loss of an abort marker matters most, and few batches are one.
+        long[] markers = [.. log.Segments.SelectMany(one => one.Aborted.Entries).Select(one => one.LastOffset)];
+        long offset = markers.Length > 0 && user.Rng.Below(2) == 0
+            ? markers[user.Rng.Below(markers.Length)]
+            : user.Rng.Below((int)log.HighWatermark);
         user.Say($"damages offset {offset} of {topic}");
         using (LogSlice batch = log.Locate(offset, 1, long.MaxValue, minOneBatch: true))
         {

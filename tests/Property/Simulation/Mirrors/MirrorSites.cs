@@ -31,7 +31,11 @@ internal sealed class MirrorSites : IFaultTarget
             ["log.message.timestamp.after.max.ms"] = "86400000",
         };
         ClusterSetup ours = new(world) { More = more };
-        ClusterSetup theirs = new(world, firstId: Size) { More = more };
+
+        // A source that flushes each record would lose none in a blackout.
+        Dictionary<string, string> ofSource =
+            plan.LosesRecords ? new(more) { ["log.flush.interval.messages"] = $"{long.MaxValue}" } : more;
+        ClusterSetup theirs = new(world, firstId: Size) { More = ofSource };
         SourceClusterId = theirs.ClusterId;
         _all =
         [

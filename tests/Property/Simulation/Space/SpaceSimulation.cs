@@ -47,6 +47,10 @@ internal sealed class SpaceSimulation : ISimulation
             More = new Dictionary<string, string>
             {
                 ["kraftsharp.disk.reserve.bytes"] = "-1",
+
+                // Otherwise the full followers would stop a producer even if its leader took the records.
+                ["kraftsharp.acks.leader.only"] =
+                    scenario.Faults is [{ Kind: FaultKind.FillAllDisks }, _] ? "true" : "false",
                 ["replica.lag.time.max.ms"] = "30000",
                 ["replica.fetch.response.max.bytes"] = "1048576",
             },
